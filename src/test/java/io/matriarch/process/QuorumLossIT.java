@@ -47,7 +47,7 @@ class QuorumLossIT {
             assertTrue(Files.readString(lastPrimary.site().log()).contains("force-new-cluster"),
                     lastPrimary::lastWords);
             assertFalse(explained.contains("loses nothing") || explained.contains("commit is lost"), explained);
-            System.out.println(explained + commands.run(survivor, "explain") + lastPrimary.lastWords());
+            assertTrue(explained.contains("may be lost: the nodes that raft force-new-cluster gave up"), explained);
 
             for (LocalAgent agent : lost) {
                 rejoin(running, agent);

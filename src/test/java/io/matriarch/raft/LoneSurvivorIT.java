@@ -81,7 +81,10 @@ class LoneSurvivorIT {
         try (TestPeers peers = new TestPeers(root, 3).startAll()) {
             stopAndForce(peers);
             peers.start(1);
-            TestPeers.put(peers.start(2).store(), "k", "of the former peers");
+            RatisPeer former = peers.start(2);
+            for (int i = 0; i < 100; i++) { // so that their log stays the longer one
+                TestPeers.put(former.store(), "k", "of the former peers");
+            }
             RatisPeer survivor = peers.start(0);
             TestPeers.await("both stop", () -> peers.get(1).ended().isDone() && peers.get(2).ended().isDone());
             assertEquals(Optional.of("before"), TestPeers.get(survivor.store(), "k", Consistency.LINEARIZABLE));
@@ -105,6 +108,17 @@ class LoneSurvivorIT {
             RatisPeer former = peers.start(2);
             TestPeers.await("the former peer stops", () -> former.ended().isDone());
             assertFalse(peers.get(1).ended().isDone());
+        }
+    }
+
+    @Test
+    void aPeerThatWasGivenUpIsNotRecoveredToo() throws Exception {
+        try (TestPeers peers = new TestPeers(root, 3).startAll()) {
+            stopAndForce(peers);
+            peers.start(0);
+            String refusal = assertThrows(RaftStartException.class, () -> LoneSurvivor.open(peers.config(1)))
+                    .getMessage();
+            assertTrue(refusal.contains("already recovered without this peer"), refusal);
         }
     }
 

@@ -14,8 +14,9 @@ import org.apache.ratis.server.RaftServer;
  */
 final class Age {
 
+    static final Duration UNKNOWN = Duration.ofDays(365);
+
     private static final long NEVER = Long.MIN_VALUE;
-    private static final Duration UNKNOWN = Duration.ofDays(365);
 
     private final LongSupplier nanoTime;
     private final AtomicLong currentAt = new AtomicLong(NEVER);

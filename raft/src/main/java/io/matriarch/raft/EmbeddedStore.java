@@ -44,7 +44,8 @@ final class EmbeddedStore implements ReplicatedStore {
     private final PeerTimers timers;
     private final GroupIdentity identity;
     private volatile BooleanSupplier majority = () -> false;
-    private volatile java.util.function.Supplier<Duration> age = () -> Duration.ofDays(365);
+    private volatile BooleanSupplier out = () -> false;
+    private volatile java.util.function.Supplier<Duration> age = () -> Age.UNKNOWN;
 
     /** @param proof of this peer's leadership */
     EmbeddedStore(AppliedState state, WatchHub watches, Proposer proposer, RemoteReads others, TermProof proof, Threads threads,
@@ -63,6 +64,11 @@ final class EmbeddedStore implements ReplicatedStore {
 
     void ageFrom(java.util.function.Supplier<Duration> source) {
         this.age = source;
+    }
+
+    /** The state of a peer that is out is never current. After a {@link Recovery}, its index can still look so. */
+    void outFrom(BooleanSupplier source) {
+        this.out = source;
     }
 
     @Override
@@ -142,6 +148,9 @@ final class EmbeddedStore implements ReplicatedStore {
             if (fate instanceof Proposer.Fate.Lost lost) {
                 return CompletableFuture.completedFuture(Optional.of(new Outcome.Unknown(lost.why())));
             }
+            if (out.getAsBoolean()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
             long index = ((Proposer.Fate.Committed) fate).index();
             return state.reached(index).thenApply(v -> true)
                     .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
@@ -172,6 +181,7 @@ final class EmbeddedStore implements ReplicatedStore {
         return proof.index(word).thenCompose(proven -> proven.isPresent() ? CompletableFuture.completedFuture(proven)
                         : barriers.pass(timeout).thenApply(fate -> fate instanceof Proposer.Fate.Committed committed
                         ? OptionalLong.of(committed.index()) : OptionalLong.empty()))
+                .thenApply(index -> out.getAsBoolean() ? OptionalLong.empty() : index)
                 .thenCompose(index -> brief && index.isPresent() && state.appliedIndex() >= index.getAsLong()
                         ? CompletableFuture.completedFuture(true) : reached(index, timeout));
     }
@@ -192,7 +202,7 @@ final class EmbeddedStore implements ReplicatedStore {
 
     @Override
     public Duration localAge() {
-        return age.get();
+        return out.getAsBoolean() ? Age.UNKNOWN : age.get();
     }
 
     @Override

@@ -248,6 +248,7 @@ final class Formation implements AutoCloseable {
         }
         Map<String, FormationDecision.Reply> answers = new LinkedHashMap<>();
         asked.forEach((address, reply) -> answers.put(address, reply.join()));
+        FormationDecision.ignoreGivenUp(answers);
         // the own address is asked too, since somebody else may answer there; not to be reached there is no obstacle
         boolean usual = !(answers.get(own) instanceof FormationDecision.Reply.Present p)
                 || p.hello().id().equals(server.id());
@@ -259,9 +260,6 @@ final class Formation implements AutoCloseable {
 
     /** Once this peer has begun to join a group, the peers of other groups count as absent. */
     private FormationDecision.Reply reply(Hello hello) {
-        if (identity.givenUp().contains(hello.id())) {
-            return new FormationDecision.Reply.Absent(GroupIdentity.GIVEN_UP);
-        }
         if (identity.known().isOther(hello.lineage())) {
             return new FormationDecision.Reply.Absent("belongs to " + hello.lineage().describe());
         }

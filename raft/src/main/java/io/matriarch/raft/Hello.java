@@ -39,6 +39,11 @@ record Hello(UUID id, HostPort address, SortedSet<String> list, Stage stage, Opt
         return !own.isSame(lineage()) || list.contains(called.toString());
     }
 
+    /** A peer at another address than the called one is not believed: it may belong to a recovered clone. */
+    boolean givesUp(UUID peer, HostPort called) {
+        return givenUp.contains(peer) && address.equals(called);
+    }
+
     byte[] encode() {
         WireOut out = new WireOut().uuid(id).address(address).i32(list.size());
         list.forEach(out::text);

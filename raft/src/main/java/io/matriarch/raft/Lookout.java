@@ -129,15 +129,17 @@ final class Lookout implements AutoCloseable {
         return ended.isDone();
     }
 
-    /**
-     * Learns from a greeting whether a recovery has given up this peer, which may have a leader among the others that
-     * were given up. A peer at another address than the called one may belong to a recovered clone of the cluster.
-     */
+    /** Learns from a greeting whether this peer was given up. It may have a leader among the other former peers. */
     void hear(HostPort called, Hello hello) {
-        if (hello.givenUp().contains(server.id()) && hello.address().equals(called) && !ended.isDone()) {
+        if (hello.givesUp(server.id(), called) && !ended.isDone()) {
             givenUp = true;
             lookNow();
         }
+    }
+
+    /** Returns whether this peer takes part no more, or is about to stop because it was given up. */
+    boolean isOut() {
+        return givenUp || ended.isDone();
     }
 
     /** Completes when this peer takes part no more. */

@@ -182,6 +182,8 @@ public final class RatisPeer implements AutoCloseable {
         lookout = new Lookout(server, formation, membership, directory,
                 new Standing(server, links, config.group(), route::others), space,
                 new ContactWatch(server, paths, new PeerVoters(links, config.group())));
+        identity.passGreetingsTo(lookout::hear);
+        store.outFrom(lookout::isOut);
         PeerCalls calls = new PeerCalls(server, new PeerCalls.Group(formation, membership, administration, lookout), store, watches,
                 threads.submit());
         calls.statusFrom(this::status);
@@ -190,7 +192,6 @@ public final class RatisPeer implements AutoCloseable {
         store.majorityFrom(route::reachesMajority);
         store.ageFrom(() -> age.get(server));
         lookout.start(threads);
-        identity.passGreetingsTo(lookout::hear);
         if (record.stage() == Stage.FORMED) {
             // A peer that was given up is to hear of it before an election.
             links.greet(config.group(), route.others());

@@ -99,11 +99,11 @@ class UpgradeChecksIT {
     void whatAppearsAfterTheCheckIsFoundBeforeTheStop() throws Exception {
         try (UpgradedCluster cluster = start(temp, 1, 17)) {
             BackedUpCluster nodes = cluster.nodes;
-            String started = nodes.sql("CREATE DATABASE late", "SELECT pg_postmaster_start_time()");
+            String started = nodes.sql("SELECT pg_postmaster_start_time()");
             CompletableFuture<BackedUpCluster.Run> command = cluster.upgrade();
             Path copy = nodes.primary().site().dir().resolve("data.upgrade/scratch/old");
             nodes.await("the schema is dumped", () -> Files.exists(copy));
-            nodes.sql("ALTER DATABASE late ALLOW_CONNECTIONS false");
+            nodes.sql("CREATE DATABASE late ALLOW_CONNECTIONS false");
             assertSays(command.get().output(), "the plan no longer holds", "database late");
             assertEquals(started, nodes.sql("SELECT pg_postmaster_start_time()"));
         }

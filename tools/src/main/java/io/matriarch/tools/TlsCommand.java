@@ -68,7 +68,7 @@ final class TlsCommand extends CommandFamily {
             sortOptions = false,
             footer = "%nExample: ${COMMAND-FULL-NAME} --dir certificates --node node4=10.0.0.14")
     void issue(@Mixin HelpOption issueHelp,
-               @Option(names = "--dir", required = true, paramLabel = "DIR", description = "The directory that tls init created.") Path directory,
+               @Option(names = "--dir", required = true, paramLabel = "DIR", description = "The directory of tls init or setup.") Path directory,
                @Option(names = "--node", paramLabel = "NAME=ADDRESS[,ADDRESS]", description = "A node, as for tls init.") List<String> nodes,
                @Option(names = "--user", paramLabel = "NAME", description = "A user of the store: the common name of the certificate.")
                List<String> users,

@@ -91,7 +91,7 @@ public final class RestoreCommand implements Callable<Integer> {
     /** The options of an undo. */
     static final class UndoOptions {
 
-        @Option(names = "--force", description = FORCE)
+        @Option(names = "--force", description = "Return without a prompt, unless that data has unusable databases.")
         private boolean force;
 
         @ArgGroup(exclusive = false)

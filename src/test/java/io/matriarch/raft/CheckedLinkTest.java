@@ -131,6 +131,18 @@ class CheckedLinkTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPeerThatIsGivenUpGetsNoMoreCalls(boolean bare) {
+        try (PeerLinks links = open(bare)) {
+            assertTrue(proposes(links));
+            received.clear();
+            identity.giveUp(Set.of(OWN_PEER));
+            assertFalse(proposes(links));
+            assertFalse(received.contains(Rpc.PROPOSE));
+        }
+    }
+
     /** A proxy for HTTP/2 keeps the caller's connection while its backend changes. */
     @Test
     void aReceiverWithAnotherIdentityRefusesACallOnACheckedConnection() {

@@ -26,14 +26,6 @@ class FormationDecisionTest {
     private static final Map<String, UUID> SEEN = Map.of("a:1", id("a"), "c:1", id("c"));
 
     @Test
-    void aPeerThatAnotherHasGivenUpCountsAsAbsent() {
-        Map<String, Reply> answers = answers(hello("b", Stage.FORMED).givesUp(id("c")), hello("c", Stage.FORMED));
-        FormationDecision.ignoreGivenUp(answers);
-        assertInstanceOf(Reply.Present.class, answers.get("b:1"));
-        assertInstanceOf(Reply.Absent.class, answers.get("c:1"));
-    }
-
-    @Test
     void aloneWithoutPartnersItFoundsAtOnce() {
         Hello self = hello("a", Stage.EMPTY).list(List.of("a:1")).build();
         Charter charter = assertInstanceOf(Step.Found.class, decide(self, Map.of(), Set.of(), FRESH)).charter();
@@ -317,17 +309,11 @@ class FormationDecisionTest {
         private UUID id;
         private SortedSet<String> list = new TreeSet<>(LIST);
         private Optional<Charter> charter = Optional.empty();
-        private Set<UUID> givenUp = Set.of();
 
         Builder(String name, Stage stage) {
             this.address = name + ":1";
             this.stage = stage;
             this.id = FormationDecisionTest.id(name);
-        }
-
-        Builder givesUp(UUID peer) {
-            givenUp = Set.of(peer);
-            return this;
         }
 
         Builder id(UUID other) {
@@ -352,7 +338,7 @@ class FormationDecisionTest {
 
         Hello build() {
             return new Hello(id, HostPort.parse(address, 0), list, stage, charter, members, false, Optional.empty(),
-                    givenUp);
+                    Set.of());
         }
     }
 

@@ -89,6 +89,7 @@ class LoneSurvivorIT {
             TestPeers.await("both stop", () -> peers.get(1).ended().isDone() && peers.get(2).ended().isDone());
             assertEquals(Optional.of("before"), TestPeers.get(survivor.store(), "k", Consistency.LINEARIZABLE));
             assertEquals(Optional.of("before"), TestPeers.get(peers.get(1).store(), "k", Consistency.LINEARIZABLE));
+            assertEquals(Optional.of("before"), TestPeers.get(former.store(), "k", Consistency.LOCAL));
         }
     }
 

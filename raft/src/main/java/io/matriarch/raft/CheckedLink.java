@@ -4,6 +4,7 @@ import io.matriarch.config.HostPort;
 import io.matriarch.dcs.Background;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,7 +27,7 @@ final class CheckedLink implements PeerLink {
     /** The least time between checks that no call waits for, and between connections to a wrong peer. */
     private static final Duration REVIEW = Duration.ofSeconds(2);
 
-    private record Greeting(Object connection, Lineage lineage, Optional<String> objection) {
+    private record Greeting(Object connection, UUID peer, Lineage lineage, Optional<String> objection) {
     }
 
     private final GrpcLink link;
@@ -76,7 +77,8 @@ final class CheckedLink implements PeerLink {
     }
 
     private boolean provesOwnGroup(Greeting greeting) {
-        return greeting != null && greeting.objection().isEmpty() && identity.known().isSame(greeting.lineage());
+        return greeting != null && greeting.objection().isEmpty() && identity.known().isSame(greeting.lineage())
+                && !identity.givenUp().contains(greeting.peer());
     }
 
     private CompletableFuture<byte[]> send(Greeting greeting, Rpc rpc, byte[] message, Duration timeout) {
@@ -97,7 +99,7 @@ final class CheckedLink implements PeerLink {
             }
         });
         return answer.thenCompose(hello -> identity.objectionTo(address(), hello).thenApply(objection -> {
-            Greeting greeting = new Greeting(used.get(), hello.lineage(), objection);
+            Greeting greeting = new Greeting(used.get(), hello.id(), hello.lineage(), objection);
             misdirected = hello.isMisdirected(address(), identity.known());
             last.set(greeting);
             return greeting;

@@ -71,6 +71,10 @@ final class EmbeddedStore implements ReplicatedStore {
         this.out = source;
     }
 
+    boolean isOut() {
+        return out.getAsBoolean();
+    }
+
     @Override
     public CompletableFuture<Outcome> propose(Command command, Duration timeout) {
         byte[] bytes = CommandCodec.encode(command);
@@ -125,6 +129,9 @@ final class EmbeddedStore implements ReplicatedStore {
 
     @Override
     public CompletableFuture<Outcome> range(RangeRequest request, Consistency consistency, Duration timeout) {
+        if (isOut()) {
+            return others.range(request, consistency, timeout);
+        }
         if (consistency == Consistency.LOCAL) {
             return CompletableFuture.completedFuture(done(state.range(request)));
         }
@@ -148,7 +155,7 @@ final class EmbeddedStore implements ReplicatedStore {
             if (fate instanceof Proposer.Fate.Lost lost) {
                 return CompletableFuture.completedFuture(Optional.of(new Outcome.Unknown(lost.why())));
             }
-            if (out.getAsBoolean()) {
+            if (isOut()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
             long index = ((Proposer.Fate.Committed) fate).index();
@@ -181,7 +188,7 @@ final class EmbeddedStore implements ReplicatedStore {
         return proof.index(word).thenCompose(proven -> proven.isPresent() ? CompletableFuture.completedFuture(proven)
                         : barriers.pass(timeout).thenApply(fate -> fate instanceof Proposer.Fate.Committed committed
                         ? OptionalLong.of(committed.index()) : OptionalLong.empty()))
-                .thenApply(index -> out.getAsBoolean() ? OptionalLong.empty() : index)
+                .thenApply(index -> isOut() ? OptionalLong.empty() : index)
                 .thenCompose(index -> brief && index.isPresent() && state.appliedIndex() >= index.getAsLong()
                         ? CompletableFuture.completedFuture(true) : reached(index, timeout));
     }
@@ -202,7 +209,7 @@ final class EmbeddedStore implements ReplicatedStore {
 
     @Override
     public Duration localAge() {
-        return out.getAsBoolean() ? Age.UNKNOWN : age.get();
+        return isOut() ? Age.UNKNOWN : age.get();
     }
 
     @Override

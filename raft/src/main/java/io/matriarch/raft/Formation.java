@@ -248,7 +248,7 @@ final class Formation implements AutoCloseable {
         }
         Map<String, FormationDecision.Reply> answers = new LinkedHashMap<>();
         asked.forEach((address, reply) -> answers.put(address, reply.join()));
-        FormationDecision.ignoreGivenUp(answers);
+        ignoreGivenUp(answers);
         // the own address is asked too, since somebody else may answer there; not to be reached there is no obstacle
         boolean usual = !(answers.get(own) instanceof FormationDecision.Reply.Present p)
                 || p.hello().id().equals(server.id());
@@ -256,6 +256,18 @@ final class Formation implements AutoCloseable {
             answers.remove(own);
         }
         return answers;
+    }
+
+    /** Keeps this peer from joining a former group, which has the same identity as the recovered one. */
+    private void ignoreGivenUp(Map<String, FormationDecision.Reply> answers) {
+        answers.forEach((address, reply) -> {
+            if (reply instanceof FormationDecision.Reply.Present present) {
+                identity.giveUp(present.hello().givenUpAt(HostPort.parse(address, 0)));
+            }
+        });
+        answers.replaceAll((address, reply) -> reply instanceof FormationDecision.Reply.Present present
+                && identity.givenUp().contains(present.hello().id())
+                ? new FormationDecision.Reply.Absent(GroupIdentity.GIVEN_UP) : reply);
     }
 
     /** Once this peer has begun to join a group, the peers of other groups count as absent. */

@@ -226,16 +226,4 @@ final class FormationDecision {
         return 2 * (self.list().size() - without.size()) > self.list().size() ? Optional.empty()
                 : Optional.of("a majority of " + self.list() + " must remain");
     }
-
-    /** Counts a peer as absent if another answer says that it was given up, so that nobody joins the former group. */
-    static void ignoreGivenUp(Map<String, Reply> answers) {
-        Set<UUID> givenUp = new HashSet<>();
-        for (Reply reply : answers.values()) {
-            if (reply instanceof Reply.Present present) {
-                givenUp.addAll(present.hello().givenUp());
-            }
-        }
-        answers.replaceAll((address, reply) -> reply instanceof Reply.Present present
-                && givenUp.contains(present.hello().id()) ? new Reply.Absent(GroupIdentity.GIVEN_UP) : reply);
-    }
 }

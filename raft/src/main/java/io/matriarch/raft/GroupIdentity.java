@@ -6,13 +6,14 @@ import io.matriarch.identity.ForeignAnswers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +36,8 @@ final class GroupIdentity {
     private final AtomicReference<Lineage> known = new AtomicReference<>(Lineage.NONE);
     private final ForeignAnswers sightings;
     private volatile Chooser chooser = (address, hello) -> CompletableFuture.completedFuture(null);
-    private volatile Set<UUID> givenUp = Set.of();
-    private volatile BiConsumer<HostPort, Hello> listener = (address, hello) -> { };
+    private final Set<UUID> givenUp = ConcurrentHashMap.newKeySet();
+    private volatile Runnable listener = () -> { };
     private volatile boolean isLed;
     private volatile Level level = Level.ERROR;
     private volatile Optional<Path> source = Optional.empty();
@@ -55,16 +56,16 @@ final class GroupIdentity {
     }
 
     Set<UUID> givenUp() {
-        return givenUp;
+        return Collections.unmodifiableSet(givenUp);
     }
 
-    /** Names all peers that a {@link Recovery} has given up. They have this group's identity, but are not called. */
+    /** Adds peers that a {@link Recovery} has given up. They have this group's identity, but are not called. */
     void giveUp(Set<UUID> peers) {
-        givenUp = peers;
+        givenUp.addAll(peers);
     }
 
-    /** Passes each greeting, with the address that was called, to a listener that must not block. */
-    void passGreetingsTo(BiConsumer<HostPort, Hello> next) {
+    /** Runs a listener after each greeting, which may have added to {@link #givenUp}. It must not block. */
+    void afterGreeting(Runnable next) {
         listener = next;
     }
 
@@ -113,7 +114,8 @@ final class GroupIdentity {
 
     /** Judges a greeting, and returns why its sender must not be called. */
     CompletableFuture<Optional<String>> objectionTo(HostPort address, Hello hello) {
-        listener.accept(address, hello);
+        giveUp(hello.givenUpAt(address));
+        listener.run();
         if (givenUp.contains(hello.id())) {
             return CompletableFuture.completedFuture(Optional.of("the peer at " + address + " " + GIVEN_UP));
         }

@@ -40,8 +40,8 @@ record Hello(UUID id, HostPort address, SortedSet<String> list, Stage stage, Opt
     }
 
     /** A peer at another address than the called one is not believed: it may belong to a recovered clone. */
-    boolean givesUp(UUID peer, HostPort called) {
-        return givenUp.contains(peer) && address.equals(called);
+    Set<UUID> givenUpAt(HostPort called) {
+        return address.equals(called) ? givenUp : Set.of();
     }
 
     byte[] encode() {

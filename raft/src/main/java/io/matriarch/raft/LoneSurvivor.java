@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The storage of a peer whose group has lost its majority for good, held while its agent is stopped; it can be made a group
@@ -126,12 +125,6 @@ public final class LoneSurvivor implements AutoCloseable {
         Threads threads = new Threads();
         GroupIdentity identity = new GroupIdentity(config.group(), System::nanoTime);
         identity.learn(directory.lineage().with(new Lineage(Optional.empty(), log.roster().ids())));
-        Set<HostPort> recovered = ConcurrentHashMap.newKeySet();
-        identity.passGreetingsTo((called, hello) -> {
-            if (hello.givesUp(directory.record().id(), called)) {
-                recovered.add(called);
-            }
-        });
         try (PeerLinks links = new PeerLinks(threads.replies(), PeerSecurity.ofPeer(config), identity,
                 threads.timers())) {
             byte[] message = PeerEndpoint.frame(config.group(), new byte[0]);
@@ -144,10 +137,9 @@ public final class LoneSurvivor implements AutoCloseable {
         } finally {
             threads.close();
         }
-        if (!recovered.isEmpty()) {
-            throw new RaftStartException("The group was already recovered without this peer, and answers at "
-                    + ChangeRules.join(List.copyOf(recovered)) + ". To join it, move " + config.dataDir()
-                    + " aside and start the agent; nothing was changed.");
+        if (identity.givenUp().contains(directory.record().id())) {
+            throw new RaftStartException("The group was already recovered without this peer. To join it, move "
+                    + config.dataDir() + " aside and start the agent; nothing was changed.");
         }
         return answers;
     }

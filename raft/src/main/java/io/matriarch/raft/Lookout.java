@@ -1,10 +1,11 @@
 package io.matriarch.raft;
 
-import io.matriarch.config.HostPort;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.dcs.Background;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -129,9 +130,9 @@ final class Lookout implements AutoCloseable {
         return ended.isDone();
     }
 
-    /** Learns from a greeting whether this peer was given up. It may have a leader among the other former peers. */
-    void hear(HostPort called, Hello hello) {
-        if (hello.givesUp(server.id(), called) && !ended.isDone()) {
+    /** Stops this peer if it is among those that were given up, even if the other former peers have a leader. */
+    void hearOfRecovery(Set<UUID> formerPeers) {
+        if (formerPeers.contains(server.id()) && !ended.isDone()) {
             givenUp = true;
             lookNow();
         }

@@ -84,6 +84,10 @@ final class PeerCalls implements PeerEndpoint.Calls {
     }
 
     private CompletableFuture<byte[]> range(RemoteReads.Request request) {
+        if (store.isOut()) {
+            Outcome refusal = new Outcome.Unknown("this peer has stopped");
+            return CompletableFuture.completedFuture(RemoteReads.reply(refusal, Age.UNKNOWN));
+        }
         CompletableFuture<Outcome> outcome = request.consistency() == Consistency.LOCAL
                 ? store.range(request.range(), Consistency.LOCAL, request.timeout())
                 : store.linearizable(request.range(), request.timeout(), request.timeout())

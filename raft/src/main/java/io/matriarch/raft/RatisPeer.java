@@ -182,7 +182,7 @@ public final class RatisPeer implements AutoCloseable {
         lookout = new Lookout(server, formation, membership, directory,
                 new Standing(server, links, config.group(), route::others), space,
                 new ContactWatch(server, paths, new PeerVoters(links, config.group())));
-        identity.passGreetingsTo(lookout::hear);
+        identity.afterGreeting(() -> lookout.hearOfRecovery(identity.givenUp()));
         store.outFrom(lookout::isOut);
         PeerCalls calls = new PeerCalls(server, new PeerCalls.Group(formation, membership, administration, lookout), store, watches,
                 threads.submit());

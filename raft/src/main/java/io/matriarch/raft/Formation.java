@@ -97,7 +97,7 @@ final class Formation implements AutoCloseable {
         SortedSet<UUID> members = new TreeSet<>(server.roster().ids());
         boolean led = server.leading() || server.leader().isPresent();
         return new Hello(record.id(), server.address(), list, record.stage(), record.charter(), members, led,
-                identity.known().id(), identity.givenUp());
+                identity.known().id(), directory.recovery().givenUp());
     }
 
     /** Somebody asks to accept a charter. The answer is empty for yes, otherwise the objection. */

@@ -16,7 +16,8 @@ import java.util.UUID;
  * @param members identities in the group's present configuration as it knows it; empty before it belongs to one
  * @param led     it hears of a Raft leader that is ready, or is one
  * @param group   the identity of its group; empty while it is unknown, and from a peer before 0.4.0
- * @param givenUp the peers that a {@link Recovery} of its group has given up
+ * @param givenUp the peers that a {@link Recovery} of its own group has given up; a list that it has only heard of is
+ *                not passed on, or one wrong address could stop a whole group
  */
 record Hello(UUID id, HostPort address, SortedSet<String> list, Stage stage, Optional<Charter> charter,
              SortedSet<UUID> members, boolean led, Optional<UUID> group, Set<UUID> givenUp) {

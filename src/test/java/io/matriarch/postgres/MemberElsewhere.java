@@ -76,14 +76,18 @@ final class MemberElsewhere implements AutoCloseable {
         }
     }
 
+    /** Without a proof of the lock, the guard would kill the server after a few seconds. */
+    static boolean armForever(TestMember member, long epoch) {
+        LeaderLock lock = new LeaderLock(new MemberName("a"), new LeaseId(epoch), new Revision(epoch));
+        member.postgres.feed(lock, new Tick(TimeUnit.MILLISECONDS.toNanos(Uptime.millis()) + FOREVER));
+        return member.postgres.arm(lock.lease(), lock.epoch());
+    }
+
     private static String obey(TestMember member, String order) throws IOException {
         switch (order) {
             case "found" -> member.mustRun(new Operation.Bootstrap());
             case "arm" -> {
-                Revision epoch = new Revision(5);
-                member.postgres.feed(new LeaderLock(new MemberName("a"), new LeaseId(5), epoch), new Tick(
-                        TimeUnit.MILLISECONDS.toNanos(Uptime.millis()) + FOREVER));
-                return "armed " + member.postgres.arm(new LeaseId(5), epoch);
+                return "armed " + armForever(member, 5);
             }
             case "start" -> member.mustRun(new Operation.StartPrimary(Duration.ofSeconds(30)));
             case "leave" -> Runtime.getRuntime().halt(0); // as an agent that is killed: its server goes on

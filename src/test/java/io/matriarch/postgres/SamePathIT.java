@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Revision;
 import io.matriarch.ha.GuardState;
 import io.matriarch.ha.Operation;
@@ -66,7 +65,7 @@ class SamePathIT {
     private void mustLeaveEachOtherAlone(MemberElsewhere other, String itsServer) throws Exception {
         assertEquals("armed true", other.tell("arm"));
         long pid = a.postmasterPid();
-        assertTrue(a.postgres.arm(new LeaseId(9), new Revision(9)));
+        assertTrue(MemberElsewhere.armForever(a, 9));
         assertTrue(a.postgres.fence(Duration.ofSeconds(10)));
         assertTrue(ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
         a.postgres.clearRuins();
@@ -116,7 +115,7 @@ class SamePathIT {
     private void mustHave(String server, long epoch) throws IOException {
         assertTrue(a.look().alive());
         assertEquals(server, Long.toString(a.postmasterPid()));
-        assertTrue(a.postgres.arm(new LeaseId(epoch), new Revision(epoch)));
+        assertTrue(MemberElsewhere.armForever(a, epoch));
         assertEquals(GuardState.armed(new Revision(epoch)), a.look().guard());
         assertTrue(a.postgres.disarm());
     }

@@ -3,6 +3,8 @@ package io.matriarch.agent;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.DynamicNumber;
+import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.PostgresStatus;
@@ -11,6 +13,7 @@ import io.matriarch.tools.NotedRemoval;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,8 +26,8 @@ final class LateRemoval {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateRemoval.class);
     private static final Duration WRITE = Duration.ofSeconds(2);
-    /** The lock of a leader that was killed lasts for a while after the group has come back. */
-    private static final int TRIES = 30;
+    /** Covers the election of a Raft leader, from which a lease counts anew. */
+    private static final Duration MARGIN = Duration.ofSeconds(10);
     private static final long PAUSE_MILLIS = 500;
 
     private LateRemoval() {
@@ -79,9 +82,16 @@ final class LateRemoval {
         }
     }
 
+    /** Returns how long a removal waits for the lock of a dead leader, whose lease may have grown to {@code ttl}. */
+    static Duration patience(Dcs dcs) {
+        Map<String, Object> dynamic = dcs.view(WRITE, WRITE).map(view -> view.config().document()).orElse(Map.of());
+        return DynamicNumber.TTL.secondsIn(dynamic).plus(MARGIN);
+    }
+
     private static WriteResult remove(NotedRemoval note, StoreDcs dcs, Optional<String> identifier) throws InterruptedException {
+        long deadline = System.nanoTime() + patience(dcs).toNanos();
         WriteResult result = dcs.forget(note.identifier(), identifier, WRITE);
-        for (int i = 1; i < TRIES && !result.isApplied(); i++) {
+        while (!result.isApplied() && System.nanoTime() - deadline < 0) {
             Thread.sleep(PAUSE_MILLIS);
             result = dcs.forget(note.identifier(), identifier, WRITE);
         }

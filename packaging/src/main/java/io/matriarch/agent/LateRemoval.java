@@ -3,8 +3,6 @@ package io.matriarch.agent;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.AgentConfig;
-import io.matriarch.config.DynamicNumber;
-import io.matriarch.dcs.Dcs;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.PostgresStatus;
@@ -13,7 +11,6 @@ import io.matriarch.tools.NotedRemoval;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +23,8 @@ final class LateRemoval {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateRemoval.class);
     private static final Duration WRITE = Duration.ofSeconds(2);
-    /** Covers the election of a Raft leader, from which a lease counts anew. */
-    private static final Duration MARGIN = Duration.ofSeconds(10);
+    /** The lock of a leader that was killed lasts for a while after the group has come back. */
+    private static final int TRIES = 30;
     private static final long PAUSE_MILLIS = 500;
 
     private LateRemoval() {
@@ -82,16 +79,9 @@ final class LateRemoval {
         }
     }
 
-    /** Returns how long a removal waits for the lock of a dead leader, whose lease may have grown to {@code ttl}. */
-    static Duration patience(Dcs dcs) {
-        Map<String, Object> dynamic = dcs.view(WRITE, WRITE).map(view -> view.config().document()).orElse(Map.of());
-        return DynamicNumber.TTL.secondsIn(dynamic).plus(MARGIN);
-    }
-
     private static WriteResult remove(NotedRemoval note, StoreDcs dcs, Optional<String> identifier) throws InterruptedException {
-        long deadline = System.nanoTime() + patience(dcs).toNanos();
         WriteResult result = dcs.forget(note.identifier(), identifier, WRITE);
-        while (!result.isApplied() && System.nanoTime() - deadline < 0) {
+        for (int i = 1; i < TRIES && !result.isApplied(); i++) {
             Thread.sleep(PAUSE_MILLIS);
             result = dcs.forget(note.identifier(), identifier, WRITE);
         }

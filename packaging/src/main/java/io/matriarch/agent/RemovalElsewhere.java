@@ -22,6 +22,8 @@ final class RemovalElsewhere {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalElsewhere.class);
     /** A frozen member must not delay this one, whose vote an election may need. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
+    /** Longer than the other agent tries. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration READ = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -35,7 +37,7 @@ final class RemovalElsewhere {
                 .filter(member -> !member.name().value().equals(config.name()))
                 .flatMap(member -> member.record().apiUrl().stream()).map(url -> ifPending(url, config)).toList();
         for (String url : answers.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList()) {
-            await(url, config, LateRemoval.patience(dcs).multipliedBy(2)); // longer than the other agent tries
+            await(url, config);
             if (dcs.view(Duration.ZERO, READ).isEmpty()) { // the loop would restore the keys from an earlier view
                 LOG.warn("the store does not answer after the removal");
             }
@@ -48,10 +50,10 @@ final class RemovalElsewhere {
                 .completeOnTimeout(Optional.empty(), ANSWER.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static void await(String url, AgentConfig config, Duration patience) {
+    private static void await(String url, AgentConfig config) {
         LOG.info("waiting for the agent at {}, which is removing the keys of the cluster from the store", url);
         long began = System.nanoTime();
-        while (isPending(url, config) && System.nanoTime() - began < patience.toNanos()) {
+        while (isPending(url, config) && System.nanoTime() - began < PATIENCE.toNanos()) {
             LockSupport.parkNanos(POLL.toNanos());
         }
     }

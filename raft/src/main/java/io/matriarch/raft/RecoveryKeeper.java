@@ -33,6 +33,7 @@ final class RecoveryKeeper {
     private final InstantSource clock;
     private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
     private Recovery announced = Recovery.NONE;
+    private volatile boolean hasWarned;
 
     RecoveryKeeper(GroupIdentity identity, EmbeddedServer server, AppliedState state, PeerDirectory directory,
                    InstantSource clock) {
@@ -81,8 +82,10 @@ final class RecoveryKeeper {
         try {
             directory.saveRecovery(recovery);
         } catch (IOException e) {
-            // Lookout reports the disk, and the next check tries again.
-            LOG.debug("Cannot write to the Raft data directory {}", directory.root(), e);
+            if (!hasWarned) {
+                hasWarned = true;
+                LOG.warn("Cannot record the recovery in {}: {}; retrying.", directory.root(), e.toString());
+            }
         }
     }
 }

@@ -20,7 +20,13 @@ final class NodeCommands {
 
     /** Returns the exit code and the output. */
     String run(LocalAgent agent, String... words) throws IOException {
-        List<String> command = new ArrayList<>(ServerAccount.choose().prefix());
+        return answer("", agent, words);
+    }
+
+    /** The same for a command that prompts. */
+    String answer(String input, LocalAgent agent, String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "printf %s \"$0\" | \"$@\"", input));
+        command.addAll(ServerAccount.choose().prefix());
         command.addAll(launch.command());
         command.addAll(List.of("-c", agent.site().configFile().toString()));
         command.addAll(List.of(words));

@@ -313,7 +313,8 @@ final class Agent {
             if (forReaders.isEmpty() && !board.isRemovalPending() && postgres.server().filter(LocalPostgres::isRunning).isEmpty()) {
                 RemovalElsewhere.await(config, dcs);
             }
-            LateRemoval.carryOut(config, dcs, postgres.port());
+            LateRemoval.carryOut(config, new RemovalAttempt(dcs, store.localState(),
+                    () -> firstRenewal.keeper().hold().lock().isPresent(), InstantSource.system()), postgres.port());
             admitted = true;
         } catch (StartupException e) {
             ended.complete(new Effect.Exit(1, e.getMessage()));

@@ -23,9 +23,6 @@ final class LateRemoval {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateRemoval.class);
     private static final Duration WRITE = Duration.ofSeconds(2);
-    /** The lock of a leader that was killed lasts for a while after the group has come back. */
-    private static final int TRIES = 30;
-    private static final long PAUSE_MILLIS = 500;
 
     private LateRemoval() {
     }
@@ -46,15 +43,16 @@ final class LateRemoval {
     }
 
     /** To be called before anything is decided on what the store has. */
-    static void carryOut(AgentConfig config, StoreDcs dcs, Postgres postgres) {
+    static void carryOut(AgentConfig config, RemovalAttempt attempt, Postgres postgres) {
         try {
             Optional<NotedRemoval> note = find(config);
             if (note.isPresent()) {
                 PostgresStatus status = postgres.observe(WRITE);
-                WriteResult result = remove(note.get(), dcs, status.systemIdentifier().filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT));
+                WriteResult result = attempt.remove(note.get(), status.systemIdentifier()
+                        .filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT));
                 if (result.isApplied()) {
                     LOG.info("removed the keys of cluster {} from the store, as requested while no agent was running", note.get().identifier());
-                    resetConfig(config, dcs, status);
+                    resetConfig(config, attempt.dcs(), status);
                 } else {
                     LOG.error("the cluster {} was to be removed from the store, and {}", note.get().identifier(),
                             result instanceof WriteResult.Rejected refused ? "stays: " + refused.why()
@@ -77,14 +75,5 @@ final class LateRemoval {
         if (!dcs.writeConfig(config.bootstrap().dcs(), Optional.of(Revision.ABSENT), WRITE).isApplied()) {
             LOG.warn("the removed dynamic configuration may return: check with matriarch show-config");
         }
-    }
-
-    private static WriteResult remove(NotedRemoval note, StoreDcs dcs, Optional<String> identifier) throws InterruptedException {
-        WriteResult result = dcs.forget(note.identifier(), identifier, WRITE);
-        for (int i = 1; i < TRIES && !result.isApplied(); i++) {
-            Thread.sleep(PAUSE_MILLIS);
-            result = dcs.forget(note.identifier(), identifier, WRITE);
-        }
-        return result;
     }
 }

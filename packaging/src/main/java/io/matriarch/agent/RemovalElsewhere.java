@@ -1,6 +1,8 @@
 package io.matriarch.agent;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.DynamicNumber;
 import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.Dcs;
 import java.time.Duration;
@@ -22,8 +24,8 @@ final class RemovalElsewhere {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalElsewhere.class);
     /** A frozen member must not delay this one, whose vote an election may need. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
-    /** Longer than the other agent tries. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** Beyond {@code ttl}, for which the other agent may await the expiry of the last leader's lock. */
+    private static final Duration MARGIN = Duration.ofSeconds(30);
     private static final Duration READ = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -32,12 +34,16 @@ final class RemovalElsewhere {
 
     /** Returns when no other member reports a pending removal any more, or when the time is up. */
     static void await(AgentConfig config, Dcs dcs) {
-        List<CompletableFuture<Optional<String>>> answers = dcs.view(READ, READ).stream()
-                .flatMap(view -> view.members().values().stream())
+        Optional<ClusterView> view = dcs.view(READ, READ);
+        if (view.isEmpty()) {
+            return;
+        }
+        Duration patience = DynamicNumber.TTL.secondsIn(view.get().config().document()).plus(MARGIN);
+        List<CompletableFuture<Optional<String>>> answers = view.get().members().values().stream()
                 .filter(member -> !member.name().value().equals(config.name()))
                 .flatMap(member -> member.record().apiUrl().stream()).map(url -> ifPending(url, config)).toList();
         for (String url : answers.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList()) {
-            await(url, config);
+            await(url, config, patience);
             if (dcs.view(Duration.ZERO, READ).isEmpty()) { // the loop would restore the keys from an earlier view
                 LOG.warn("the store does not answer after the removal");
             }
@@ -50,10 +56,10 @@ final class RemovalElsewhere {
                 .completeOnTimeout(Optional.empty(), ANSWER.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static void await(String url, AgentConfig config) {
+    private static void await(String url, AgentConfig config, Duration patience) {
         LOG.info("waiting for the agent at {}, which is removing the keys of the cluster from the store", url);
         long began = System.nanoTime();
-        while (isPending(url, config) && System.nanoTime() - began < PATIENCE.toNanos()) {
+        while (isPending(url, config) && System.nanoTime() - began < patience.toNanos()) {
             LockSupport.parkNanos(POLL.toNanos());
         }
     }

@@ -1,0 +1,97 @@
+package io.matriarch.agent;
+
+import io.matriarch.agent.RemovalRule.Held;
+import io.matriarch.agent.RemovalRule.Sight;
+import io.matriarch.agent.RemovalRule.Verdict;
+import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LeaderLock;
+import io.matriarch.dcs.LocalState;
+import io.matriarch.dcs.StoreDcs;
+import io.matriarch.dcs.WriteResult;
+import io.matriarch.tools.NotedRemoval;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the store for the {@link RemovalRule}, and removes the keys when it agrees.
+ *
+ * @param local    the state of this agent's Raft peer, which counts renewals
+ * @param keptHere whether this agent renews the lock for a running primary
+ */
+record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier keptHere, InstantSource clock) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RemovalAttempt.class);
+    private static final Duration ANSWER = Duration.ofSeconds(2);
+    /** A running PostgreSQL is not managed meanwhile, so a silent store must not be awaited forever. */
+    private static final int UNANSWERED = 30;
+    private static final long PAUSE_MILLIS = 500;
+    private static final WriteResult IN_USE = new WriteResult.Rejected("it has had a leader since the request");
+
+    /** @param present the system identifier of this member's data */
+    WriteResult remove(NotedRemoval note, Optional<String> present) throws IOException, InterruptedException {
+        RemovalRule rule = new RemovalRule(note.identifier(), Files.getLastModifiedTime(note.file()).toInstant());
+        boolean announced = false;
+        int unanswered = 0;
+        while (unanswered < UNANSWERED) {
+            Optional<Verdict> verdict = look().map(rule::next);
+            if (verdict.equals(Optional.of(Verdict.AWAIT_EXPIRY))) {
+                if (!announced) {
+                    LOG.info("the cluster is removed from the store when the lock of its last leader has expired");
+                }
+                announced = true;
+            } else {
+                WriteResult result = verdict.isEmpty() ? silence() : conclude(verdict.get(), note, present);
+                if (!(result instanceof WriteResult.Unknown)) {
+                    return result;
+                }
+                unanswered++;
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+        return silence();
+    }
+
+    private static WriteResult silence() {
+        return new WriteResult.Unknown("the store does not answer");
+    }
+
+    private WriteResult conclude(Verdict verdict, NotedRemoval note, Optional<String> present) {
+        if (verdict == Verdict.REMOVE) {
+            return dcs.forget(note.identifier(), present, ANSWER);
+        }
+        return verdict == Verdict.IN_USE ? IN_USE : new WriteResult.Rejected("its system identifier has changed");
+    }
+
+    /** Returns nothing if a fact is unknown. A peer that still replays its log would count old renewals as new. */
+    private Optional<Sight> look() {
+        boolean caughtUp = local.isEmpty() || local.get().current(ANSWER).join();
+        Optional<ClusterView> view = caughtUp ? dcs.view(Duration.ZERO, ANSWER) : Optional.empty();
+        if (view.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<LeaderLock> lock = view.get().leader();
+        Optional<Held> held = lock.flatMap(this::withRenewals);
+        if (lock.isPresent() && held.isEmpty()) {
+            return Optional.empty();
+        }
+        List<JournalEvent> events = dcs.sharedEvents(ANSWER).values().stream()
+                .flatMap(journal -> JournalEvent.parseAll(journal).stream()).toList();
+        return Optional.of(new Sight(clock.instant(), view.get().initialize(), held, keptHere.getAsBoolean(), events));
+    }
+
+    private Optional<Held> withRenewals(LeaderLock lock) {
+        if (local.isEmpty()) {
+            return Optional.empty();
+        }
+        return local.get().read(store -> store.lease(lock.lease().value()))
+                .map(lease -> new Held(lock, lease.sequence()));
+    }
+}

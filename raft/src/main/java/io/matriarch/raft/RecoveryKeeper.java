@@ -81,6 +81,7 @@ final class RecoveryKeeper {
     private void save(Recovery recovery) {
         try {
             directory.saveRecovery(recovery);
+            hasWarned = false;
         } catch (IOException e) {
             if (!hasWarned) {
                 hasWarned = true;

@@ -12,6 +12,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.ha.Rule;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,6 @@ class RemovalRuleTest {
 
     private static final String CLUSTER = "7000000000000000001";
     private static final Instant NOTED = Instant.parse("2026-03-01T10:00:00Z");
-    private static final Instant NOW = NOTED.plusSeconds(3600);
     private static final MemberName A = new MemberName("a");
     private static final LeaderLock LOCK = new LeaderLock(A, new LeaseId(5), new Revision(20));
 
@@ -48,12 +48,6 @@ class RemovalRuleTest {
     }
 
     @Test
-    void theLockOfThisAgentsPrimaryIsNotAwaited() {
-        Sight own = new Sight(NOW, Optional.of(CLUSTER), Optional.of(new Held(LOCK, 7)), true, List.of());
-        assertEquals(Verdict.IN_USE, rule.next(own));
-    }
-
-    @Test
     void theLockOfAnotherClusterIsNotAwaited() {
         assertEquals(Verdict.OTHER_CLUSTER, new RemovalRule("7000000000000000002", NOTED).next(held(LOCK, 7)));
     }
@@ -67,15 +61,23 @@ class RemovalRuleTest {
     @Test
     void otherEventsDoNotPreventTheRemoval() {
         assertEquals(Verdict.REMOVE, rule.next(free(event(Rule.LEADING, NOTED.minusSeconds(1)),
-                event(Rule.STORE_UNREACHABLE, NOTED.plusSeconds(1)), event(Rule.LEADING, NOW.plusSeconds(86_400)))));
+                event(Rule.STORE_UNREACHABLE, NOTED.plusSeconds(1)))));
+    }
+
+    @Test
+    void aJournalThatWasFilledSinceTheRequestProtectsTheCluster() {
+        JournalEvent step = event(Rule.SYNC_STEP, NOTED.plusSeconds(1));
+        String shared = JournalEvent.newest(Collections.nCopies(500, step), 8192);
+        assertEquals(Verdict.IN_USE, rule.next(free(JournalEvent.parseAll(shared).toArray(JournalEvent[]::new))));
+        assertEquals(Verdict.REMOVE, rule.next(free(step)), "the journal of a member that has just started");
     }
 
     private static Sight held(LeaderLock lock, long renewals) {
-        return new Sight(NOW, Optional.of(CLUSTER), Optional.of(new Held(lock, renewals)), false, List.of());
+        return new Sight(Optional.of(CLUSTER), Optional.of(new Held(lock, renewals)), List.of());
     }
 
     private static Sight free(JournalEvent... events) {
-        return new Sight(NOW, Optional.of(CLUSTER), Optional.empty(), false, List.of(events));
+        return new Sight(Optional.of(CLUSTER), Optional.empty(), List.of(List.of(events)));
     }
 
     private static JournalEvent event(Rule decided, Instant at) {

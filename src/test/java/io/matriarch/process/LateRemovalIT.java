@@ -72,7 +72,7 @@ class LateRemovalIT {
             running.awaitWrites();
             String log = Files.readString(remover.site().log());
             assertFalse(log.contains("removed the keys of cluster"), remover::lastWords);
-            assertTrue(log.contains("stays: it has had a leader since the request"), remover::lastWords);
+            assertTrue(log.contains("stays: it has been in use since the request"), remover::lastWords);
             assertEquals("7", running.primary().rest().object("/config").orElseThrow().get("loop_wait").toString());
         }
     }

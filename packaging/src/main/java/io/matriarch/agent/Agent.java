@@ -314,7 +314,7 @@ final class Agent {
                 RemovalElsewhere.await(config, dcs);
             }
             LateRemoval.carryOut(config, new RemovalAttempt(dcs, store.localState(),
-                    () -> firstRenewal.keeper().hold().lock().isPresent(), InstantSource.system()), postgres.port());
+                    () -> firstRenewal.keeper().hold().lock().isPresent()), postgres.port());
             admitted = true;
         } catch (StartupException e) {
             ended.complete(new Effect.Exit(1, e.getMessage()));

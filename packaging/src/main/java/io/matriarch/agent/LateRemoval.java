@@ -54,9 +54,10 @@ final class LateRemoval {
                     LOG.info("removed the keys of cluster {} from the store, as requested while no agent was running", note.get().identifier());
                     resetConfig(config, attempt.dcs(), status);
                 } else {
-                    LOG.error("the cluster {} was to be removed from the store, and {}", note.get().identifier(),
+                    LOG.error("the cluster {} was to be removed from the store, and {}. Check with matriarch list,"
+                            + " and repeat matriarch remove if you still want that", note.get().identifier(),
                             result instanceof WriteResult.Rejected refused ? "stays: " + refused.why()
-                                    : "may still be there, since the store does not answer: check with matriarch list");
+                                    : "may still be there, since this node cannot read or change the store");
                 }
                 Files.delete(note.get().file()); // it is about this start alone
             }

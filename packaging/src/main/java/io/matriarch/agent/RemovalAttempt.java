@@ -13,7 +13,6 @@ import io.matriarch.tools.NotedRemoval;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -26,14 +25,15 @@ import org.slf4j.LoggerFactory;
  * @param local    the state of this agent's Raft peer, which counts renewals
  * @param keptHere whether this agent renews the lock for a running primary
  */
-record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier keptHere, InstantSource clock) {
+record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier keptHere) {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemovalAttempt.class);
     private static final Duration ANSWER = Duration.ofSeconds(2);
     /** A running PostgreSQL is not managed meanwhile, so a silent store must not be awaited forever. */
     private static final int UNANSWERED = 30;
     private static final long PAUSE_MILLIS = 500;
-    private static final WriteResult IN_USE = new WriteResult.Rejected("it has had a leader since the request");
+    private static final WriteResult IN_USE = new WriteResult.Rejected("it has been in use since the request");
+    private static final WriteResult UNKNOWN = new WriteResult.Unknown("this node cannot read or change the store");
 
     /** @param present the system identifier of this member's data */
     WriteResult remove(NotedRemoval note, Optional<String> present) throws IOException, InterruptedException {
@@ -41,14 +41,17 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
         boolean announced = false;
         int unanswered = 0;
         while (unanswered < UNANSWERED) {
+            if (keptHere.getAsBoolean()) { // those renewals end soon, unless the loop starts
+                return IN_USE;
+            }
             Optional<Verdict> verdict = look().map(rule::next);
             if (verdict.equals(Optional.of(Verdict.AWAIT_EXPIRY))) {
                 if (!announced) {
-                    LOG.info("the cluster is removed from the store when the lock of its last leader has expired");
+                    LOG.info("waiting for the last leader's lock to expire before removing the cluster from the store");
                 }
                 announced = true;
             } else {
-                WriteResult result = verdict.isEmpty() ? silence() : conclude(verdict.get(), note, present);
+                WriteResult result = verdict.isEmpty() ? UNKNOWN : conclude(verdict.get(), note, present);
                 if (!(result instanceof WriteResult.Unknown)) {
                     return result;
                 }
@@ -56,11 +59,7 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
             }
             Thread.sleep(PAUSE_MILLIS);
         }
-        return silence();
-    }
-
-    private static WriteResult silence() {
-        return new WriteResult.Unknown("the store does not answer");
+        return UNKNOWN;
     }
 
     private WriteResult conclude(Verdict verdict, NotedRemoval note, Optional<String> present) {
@@ -82,9 +81,9 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
         if (lock.isPresent() && held.isEmpty()) {
             return Optional.empty();
         }
-        List<JournalEvent> events = dcs.sharedEvents(ANSWER).values().stream()
-                .flatMap(journal -> JournalEvent.parseAll(journal).stream()).toList();
-        return Optional.of(new Sight(clock.instant(), view.get().initialize(), held, keptHere.getAsBoolean(), events));
+        List<List<JournalEvent>> journals = dcs.sharedEvents(ANSWER).values().stream()
+                .map(JournalEvent::parseAll).toList();
+        return Optional.of(new Sight(view.get().initialize(), held, journals));
     }
 
     private Optional<Held> withRenewals(LeaderLock lock) {

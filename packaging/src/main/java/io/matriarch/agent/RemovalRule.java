@@ -15,6 +15,8 @@ import java.util.Set;
 final class RemovalRule {
 
     private static final Set<String> BEGINS_TO_LEAD = Set.of(Rule.LEADING.name(), Rule.LEADING_STANDBY.name());
+    /** A shared journal drops events at 8 KiB, and no event has half that size. */
+    private static final int FULL_JOURNAL_BYTES = 4096;
 
     /** @param renewals how often the lease of the lock has been renewed */
     record Held(LeaderLock lock, long renewals) {
@@ -24,11 +26,9 @@ final class RemovalRule {
      * The cluster at one moment.
      *
      * @param identifier its system identifier in the store
-     * @param keptHere   whether this agent renews the lock for a running primary
-     * @param events     the shared journals of all members
+     * @param journals   the shared events of each member
      */
-    record Sight(Instant at, Optional<String> identifier, Optional<Held> held, boolean keptHere,
-            List<JournalEvent> events) {
+    record Sight(Optional<String> identifier, Optional<Held> held, List<List<JournalEvent>> journals) {
     }
 
     enum Verdict { REMOVE, AWAIT_EXPIRY, IN_USE, OTHER_CLUSTER }
@@ -44,7 +44,7 @@ final class RemovalRule {
     }
 
     Verdict next(Sight sight) {
-        if (sight.keptHere() || wasLedSinceTheRequest(sight)) {
+        if (sight.journals().stream().anyMatch(this::showsUse)) {
             return Verdict.IN_USE;
         }
         if (sight.held().isEmpty()) {
@@ -59,9 +59,12 @@ final class RemovalRule {
         return first.equals(sight.held()) ? Verdict.AWAIT_EXPIRY : Verdict.IN_USE;
     }
 
-    /** A cluster in use has no renewals during a failover. An event of the future comes from a wrong clock. */
-    private boolean wasLedSinceTheRequest(Sight sight) {
-        return sight.events().stream().filter(event -> BEGINS_TO_LEAD.contains(event.name()))
-                .anyMatch(event -> event.at().isAfter(noted) && !event.at().isAfter(sight.at()));
+    /** A cluster in use has no renewals during a failover, so its journals must tell. */
+    private boolean showsUse(List<JournalEvent> journal) {
+        List<JournalEvent> later = journal.stream().filter(event -> event.at().isAfter(noted)).toList();
+        boolean beganToLead = later.stream().anyMatch(event -> BEGINS_TO_LEAD.contains(event.name()));
+        boolean mayHaveDroppedThat = later.size() == journal.size()
+                && later.stream().mapToInt(event -> event.line().length()).sum() > FULL_JOURNAL_BYTES;
+        return beganToLead || mayHaveDroppedThat;
     }
 }

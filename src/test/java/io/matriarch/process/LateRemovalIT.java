@@ -77,6 +77,43 @@ class LateRemovalIT {
         }
     }
 
+    @Test
+    void aPrimaryThatRunsWithoutItsAgentStaysProtectedByThePause(@TempDir Path dir) throws Exception {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
+            running.writeSlowly();
+            LocalAgent primary = running.primary();
+            LocalAgent remover = running.replica();
+            List<LocalAgent> agents = running.cluster().agents();
+            running.changeConfig(Map.of("pause", true, "loop_wait", 7));
+            running.await("all are paused", () -> agents.stream().allMatch(LateRemovalIT::isPaused));
+            agents.forEach(LocalAgent::terminate);
+            running.await("the agents have exited", () -> agents.stream().noneMatch(LocalAgent::isAlive));
+            String answers = LocalCluster.SCOPE + "\nYes I am aware\n" + primary.name() + "\n";
+            String noted = new NodeCommands(dir).answer(answers, remover, "remove", LocalCluster.SCOPE);
+            assertTrue(noted.startsWith("0 "), noted);
+
+            agents.stream().filter(agent -> agent != primary).forEach(LocalAgent::start);
+            running.await("the configuration is reset", () -> remover.rest().object("/config")
+                    .filter(config -> "10".equals(String.valueOf(config.get("loop_wait")))).isPresent());
+            assertEquals(true, remover.rest().object("/config").orElseThrow().get("pause"), remover::lastWords);
+
+            primary.start();
+            running.await("the primary has the lock again", () -> holdsLock(primary));
+            running.changeConfig(Map.of("pause", false));
+            running.awaitWhole();
+            assertEquals(primary, running.primary());
+            running.assertNothingLost();
+        }
+    }
+
+    private static boolean isPaused(LocalAgent agent) {
+        return agent.rest().object("/patroni").filter(status -> status.containsKey("pause")).isPresent();
+    }
+
+    private static boolean holdsLock(LocalAgent agent) {
+        return agent.rest().get("/leader").filter(reply -> reply.status() == 200).isPresent();
+    }
+
     private static boolean seesLeading(LocalAgent agent, Instant since) {
         return agent.rest().get("/events").stream().flatMap(reply -> JournalEvent.parseAll(reply.text()).stream())
                 .anyMatch(event -> event.name().equals(Rule.LEADING.name()) && event.at().isAfter(since));

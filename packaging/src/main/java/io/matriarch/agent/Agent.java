@@ -313,8 +313,10 @@ final class Agent {
             if (forReaders.isEmpty() && !board.isRemovalPending() && postgres.server().filter(LocalPostgres::isRunning).isEmpty()) {
                 RemovalElsewhere.await(config, dcs);
             }
-            LateRemoval.carryOut(config, new RemovalAttempt(dcs, store.localState(),
-                    () -> firstRenewal.keeper().hold().lock().isPresent()), postgres.port());
+            RemovalAttempt attempt = new RemovalAttempt(dcs, store.localState(),
+                    () -> firstRenewal.keeper().hold().lock().isPresent());
+            LateRemoval.carryOut(config, attempt, postgres.port(),
+                    postgres.server().filter(LocalPostgres::isLeftInPause).isPresent());
             admitted = true;
         } catch (StartupException e) {
             ended.complete(new Effect.Exit(1, e.getMessage()));

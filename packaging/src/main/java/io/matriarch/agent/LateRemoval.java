@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.dcs.StoreDcs;
@@ -11,6 +12,8 @@ import io.matriarch.tools.NotedRemoval;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +45,12 @@ final class LateRemoval {
                 : NotedRemoval.find(config.raft().get().dataDir(), ClusterKeys.of(config.namespace(), config.scope()));
     }
 
-    /** To be called before anything is decided on what the store has. */
-    static void carryOut(AgentConfig config, RemovalAttempt attempt, Postgres postgres) {
+    /**
+     * To be called before anything is decided on what the store has.
+     *
+     * @param leftInPause whether PostgreSQL was left running in a pause
+     */
+    static void carryOut(AgentConfig config, RemovalAttempt attempt, Postgres postgres, boolean leftInPause) {
         try {
             Optional<NotedRemoval> note = find(config);
             if (note.isPresent()) {
@@ -52,10 +59,10 @@ final class LateRemoval {
                         .filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT));
                 if (result.isApplied()) {
                     LOG.info("removed the keys of cluster {} from the store, as requested while no agent was running", note.get().identifier());
-                    resetConfig(config, attempt.dcs(), status);
+                    resetConfig(config, attempt.dcs(), status, leftInPause);
                 } else {
-                    LOG.error("the cluster {} was to be removed from the store, and {}. Check with matriarch list,"
-                            + " and repeat matriarch remove if you still want that", note.get().identifier(),
+                    LOG.error("the cluster {} was to be removed from the store, and {}. Repeat matriarch remove"
+                            + " only if matriarch list still shows this system identifier", note.get().identifier(),
                             result instanceof WriteResult.Rejected refused ? "stays: " + refused.why()
                                     : "may still be there, since this node cannot read or change the store");
                 }
@@ -69,11 +76,19 @@ final class LateRemoval {
     }
 
     /** The next leader would restore its cached configuration, as after a loss of the store. A founder has none. */
-    private static void resetConfig(AgentConfig config, StoreDcs dcs, PostgresStatus status) {
-        if (status.dataDirectory() != PostgresStatus.DataDirectory.PRESENT || config.bootstrap().dcs().isEmpty()) {
+    private static void resetConfig(AgentConfig config, StoreDcs dcs, PostgresStatus status, boolean leftInPause) {
+        Map<String, Object> document = new LinkedHashMap<>(config.bootstrap().dcs());
+        // No guard stops such a primary, so an election would add a second one.
+        boolean primaryMayRunElsewhere = leftInPause && status.role() != PostgresRole.PRIMARY;
+        if (primaryMayRunElsewhere) {
+            document.put("pause", true);
+            LOG.warn("the cluster stays paused, because its primary may run without an agent:"
+                    + " run matriarch resume when that agent runs or that server is stopped");
+        }
+        if (status.dataDirectory() != PostgresStatus.DataDirectory.PRESENT || document.isEmpty()) {
             return;
         }
-        if (!dcs.writeConfig(config.bootstrap().dcs(), Optional.of(Revision.ABSENT), WRITE).isApplied()) {
+        if (!dcs.writeConfig(document, Optional.of(Revision.ABSENT), WRITE).isApplied()) {
             LOG.warn("the removed dynamic configuration may return: check with matriarch show-config");
         }
     }

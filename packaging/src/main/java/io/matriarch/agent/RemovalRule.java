@@ -15,7 +15,7 @@ import java.util.Set;
 final class RemovalRule {
 
     private static final Set<String> BEGINS_TO_LEAD = Set.of(Rule.LEADING.name(), Rule.LEADING_STANDBY.name());
-    /** A shared journal drops events at 8 KiB, and no event has half that size. */
+    /** A shared journal drops events at 8 KiB, and is then rarely left with less than half of that. */
     private static final int FULL_JOURNAL_BYTES = 4096;
 
     /** @param renewals how often the lease of the lock has been renewed */

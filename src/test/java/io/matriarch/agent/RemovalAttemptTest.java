@@ -3,7 +3,9 @@ package io.matriarch.agent;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.matriarch.agent.AfterRemoval.Server;
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.contract.MemoryReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
@@ -12,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,11 +50,44 @@ class RemovalAttemptTest {
         assertEquals(PRESENT, identifier());
     }
 
+    @Test
+    void thePauseIsKeptByTheSameTransaction() throws Exception {
+        dcs.writeConfig(Map.of("pause", true, "ttl", 99), Optional.empty(), SOON);
+        long before = view().revision().value();
+        remove(false, Optional.of(FORMER), Server.STANDBY_LEFT_IN_PAUSE);
+        assertEquals(before + 1, view().revision().value());
+        assertEquals(Set.of("pause", "loop_wait"), view().config().document().keySet());
+    }
+
+    @Test
+    void thePauseEndsOnTheNodeOfThePrimary() throws Exception {
+        dcs.writeConfig(Map.of("pause", true), Optional.empty(), SOON);
+        remove(false, Optional.of(FORMER), Server.PRIMARY_LEFT_IN_PAUSE);
+        assertEquals(Set.of("loop_wait"), view().config().document().keySet());
+    }
+
+    @Test
+    void thePauseEndsWhenNoServerRuns() throws Exception {
+        dcs.writeConfig(Map.of("pause", true), Optional.empty(), SOON);
+        remove(false, Optional.of(FORMER), Server.OTHER);
+        assertEquals(Set.of("loop_wait"), view().config().document().keySet());
+    }
+
     private WriteResult remove(boolean keptHere) throws IOException, InterruptedException {
-        return new RemovalAttempt(dcs, Optional.empty(), () -> keptHere).remove(note, PRESENT);
+        return remove(keptHere, PRESENT, Server.OTHER);
+    }
+
+    private WriteResult remove(boolean keptHere, Optional<String> data, Server server)
+            throws IOException, InterruptedException {
+        AfterRemoval after = new AfterRemoval(data, Map.of("loop_wait", 10), server, member -> false);
+        return new RemovalAttempt(dcs, Optional.empty(), () -> keptHere).remove(note, after);
+    }
+
+    private ClusterView view() {
+        return dcs.view(Duration.ZERO, SOON).orElseThrow();
     }
 
     private Optional<String> identifier() {
-        return dcs.view(Duration.ZERO, SOON).orElseThrow().initialize();
+        return view().initialize();
     }
 }

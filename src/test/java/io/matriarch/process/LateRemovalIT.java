@@ -21,6 +21,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A removal that was requested while no agent ran. */
 @Needs(Program.POSTGRES)
@@ -77,8 +79,9 @@ class LateRemovalIT {
         }
     }
 
-    @Test
-    void aPrimaryThatRunsWithoutItsAgentStaysProtectedByThePause(@TempDir Path dir) throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPrimaryWithoutItsAgentStaysProtectedByThePause(boolean standbyRuns, @TempDir Path dir) throws Exception {
         try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
             running.writeSlowly();
             LocalAgent primary = running.primary();
@@ -88,6 +91,9 @@ class LateRemovalIT {
             running.await("all are paused", () -> agents.stream().allMatch(LateRemovalIT::isPaused));
             agents.forEach(LocalAgent::terminate);
             running.await("the agents have exited", () -> agents.stream().noneMatch(LocalAgent::isAlive));
+            if (!standbyRuns) {
+                remover.killNode();
+            }
             String answers = LocalCluster.SCOPE + "\nYes I am aware\n" + primary.name() + "\n";
             String noted = new NodeCommands(dir).answer(answers, remover, "remove", LocalCluster.SCOPE);
             assertTrue(noted.startsWith("0 "), noted);

@@ -1,19 +1,20 @@
 package io.matriarch.agent;
 
+import io.matriarch.agent.AfterRemoval.Server;
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.PostgresRole;
-import io.matriarch.cluster.Revision;
 import io.matriarch.config.AgentConfig;
-import io.matriarch.dcs.StoreDcs;
+import io.matriarch.config.HostPort;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.postgres.Postgres;
+import io.matriarch.raft.OpenPort;
 import io.matriarch.tools.NotedRemoval;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,9 @@ import org.slf4j.LoggerFactory;
 final class LateRemoval {
 
     private static final Logger LOG = LoggerFactory.getLogger(LateRemoval.class);
-    private static final Duration WRITE = Duration.ofSeconds(2);
+    private static final Duration OBSERVE = Duration.ofSeconds(2);
+    private static final Duration TO_CONNECT = Duration.ofSeconds(1);
+    private static final int POSTGRES_PORT = 5432;
 
     private LateRemoval() {
     }
@@ -54,12 +57,9 @@ final class LateRemoval {
         try {
             Optional<NotedRemoval> note = find(config);
             if (note.isPresent()) {
-                PostgresStatus status = postgres.observe(WRITE);
-                WriteResult result = attempt.remove(note.get(), status.systemIdentifier()
-                        .filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT));
+                WriteResult result = attempt.remove(note.get(), after(config, postgres.observe(OBSERVE), leftInPause));
                 if (result.isApplied()) {
                     LOG.info("removed the keys of cluster {} from the store, as requested while no agent was running", note.get().identifier());
-                    resetConfig(config, attempt.dcs(), status, leftInPause);
                 } else {
                     LOG.error("the cluster {} was to be removed from the store, and {}. Repeat matriarch remove"
                             + " only if matriarch list still shows this system identifier", note.get().identifier(),
@@ -75,21 +75,25 @@ final class LateRemoval {
         }
     }
 
-    /** The next leader would restore its cached configuration, as after a loss of the store. A founder has none. */
-    private static void resetConfig(AgentConfig config, StoreDcs dcs, PostgresStatus status, boolean leftInPause) {
-        Map<String, Object> document = new LinkedHashMap<>(config.bootstrap().dcs());
-        // No guard stops such a primary, so an election would add a second one.
-        boolean primaryMayRunElsewhere = leftInPause && status.role() != PostgresRole.PRIMARY;
-        if (primaryMayRunElsewhere) {
-            document.put("pause", true);
-            LOG.warn("the cluster stays paused, because its primary may run without an agent:"
-                    + " run matriarch resume when that agent runs or that server is stopped");
+    private static AfterRemoval after(AgentConfig config, PostgresStatus status, boolean leftInPause) {
+        Optional<String> identifier = status.systemIdentifier()
+                .filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT);
+        Server server = Server.OTHER;
+        if (leftInPause) {
+            boolean isPrimary = status.role() == PostgresRole.PRIMARY;
+            server = isPrimary ? Server.PRIMARY_LEFT_IN_PAUSE : Server.STANDBY_LEFT_IN_PAUSE;
         }
-        if (status.dataDirectory() != PostgresStatus.DataDirectory.PRESENT || document.isEmpty()) {
-            return;
-        }
-        if (!dcs.writeConfig(document, Optional.of(Revision.ABSENT), WRITE).isApplied()) {
-            LOG.warn("the removed dynamic configuration may return: check with matriarch show-config");
+        return new AfterRemoval(identifier, config.bootstrap().dcs(), server,
+                member -> !member.name().value().equals(config.name()) && listens(member));
+    }
+
+    private static boolean listens(Member member) {
+        try {
+            return member.record().connUrl().flatMap(url -> HostPort.of(URI.create(url), POSTGRES_PORT))
+                    .filter(address -> OpenPort.isAt(address, TO_CONNECT)).isPresent();
+        } catch (IllegalArgumentException e) {
+            LOG.debug("{} has no address that can be read", member.name(), e);
+            return false;
         }
     }
 }

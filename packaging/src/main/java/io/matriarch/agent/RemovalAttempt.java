@@ -35,8 +35,10 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
     private static final WriteResult IN_USE = new WriteResult.Rejected("it has been in use since the request");
     private static final WriteResult UNKNOWN = new WriteResult.Unknown("this node cannot read or change the store");
 
-    /** @param present the system identifier of this member's data */
-    WriteResult remove(NotedRemoval note, Optional<String> present) throws IOException, InterruptedException {
+    private record Look(ClusterView view, Sight sight) {
+    }
+
+    WriteResult remove(NotedRemoval note, AfterRemoval after) throws IOException, InterruptedException {
         RemovalRule rule = new RemovalRule(note.identifier(), Files.getLastModifiedTime(note.file()).toInstant());
         boolean announced = false;
         int unanswered = 0;
@@ -44,14 +46,15 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
             if (keptHere.getAsBoolean()) { // those renewals end soon, unless the loop starts
                 return IN_USE;
             }
-            Optional<Verdict> verdict = look().map(rule::next);
+            Optional<Look> look = look();
+            Optional<Verdict> verdict = look.map(Look::sight).map(rule::next);
             if (verdict.equals(Optional.of(Verdict.AWAIT_EXPIRY))) {
                 if (!announced) {
                     LOG.info("waiting for the last leader's lock to expire before removing the cluster from the store");
                 }
                 announced = true;
             } else {
-                WriteResult result = verdict.isEmpty() ? UNKNOWN : conclude(verdict.get(), note, present);
+                WriteResult result = look.isEmpty() ? UNKNOWN : conclude(verdict.get(), note, after, look.get().view());
                 if (!(result instanceof WriteResult.Unknown)) {
                     return result;
                 }
@@ -62,15 +65,21 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
         return UNKNOWN;
     }
 
-    private WriteResult conclude(Verdict verdict, NotedRemoval note, Optional<String> present) {
-        if (verdict == Verdict.REMOVE) {
-            return dcs.forget(note.identifier(), present, ANSWER);
+    private WriteResult conclude(Verdict verdict, NotedRemoval note, AfterRemoval after, ClusterView view) {
+        if (verdict != Verdict.REMOVE) {
+            return verdict == Verdict.IN_USE ? IN_USE : new WriteResult.Rejected("its system identifier has changed");
         }
-        return verdict == Verdict.IN_USE ? IN_USE : new WriteResult.Rejected("its system identifier has changed");
+        boolean paused = after.staysPaused(note.identifier(), view);
+        WriteResult result = dcs.forget(note.identifier(), after.identifier(), after.config(paused), ANSWER);
+        if (paused && result.isApplied()) {
+            LOG.warn("the cluster stays paused, because its primary may run without an agent:"
+                    + " run matriarch resume when that agent runs or that server is stopped");
+        }
+        return result;
     }
 
     /** Returns nothing if a fact is unknown. A peer that still replays its log would count old renewals as new. */
-    private Optional<Sight> look() {
+    private Optional<Look> look() {
         boolean caughtUp = local.isEmpty() || local.get().current(ANSWER).join();
         Optional<ClusterView> view = caughtUp ? dcs.view(Duration.ZERO, ANSWER) : Optional.empty();
         if (view.isEmpty()) {
@@ -83,7 +92,7 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
         }
         List<List<JournalEvent>> journals = dcs.sharedEvents(ANSWER).values().stream()
                 .map(JournalEvent::parseAll).toList();
-        return Optional.of(new Sight(view.get().initialize(), held, journals));
+        return Optional.of(new Look(view.get(), new Sight(view.get().initialize(), held, journals)));
     }
 
     private Optional<Held> withRenewals(LeaderLock lock) {

@@ -200,14 +200,16 @@ final class ClusterWrites {
     }
 
     /** All goes but the member keys: by those a member without data knows that others have some. */
-    Txn forget(String former, Optional<String> present) {
+    Txn forget(String former, Optional<String> present, Map<String, Object> config) {
         Compare same = new Compare(Bytes.of(keys.initialize()), Bytes.EMPTY, Compare.Target.VALUE, Compare.Result.EQUAL, 0, Bytes.of(former));
         List<Op> ops = new ArrayList<>();
-        for (String key : List.of(keys.config(), keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe(),
+        for (String key : List.of(keys.failover(), keys.history(), keys.status(), keys.optimeLeader(), keys.sync(), keys.failsafe(),
                 keys.backup(), keys.operation(), keys.currentOperation(), keys.siteChange(), keys.timeline(),
                 keys.logicalSlots())) {
             ops.add(delete(Bytes.of(key)));
         }
+        ops.add(config.isEmpty() ? delete(Bytes.of(keys.config()))
+                : put(keys.config(), ClusterDocuments.config(config)));
         ops.add(present.map(identifier -> put(keys.initialize(), identifier)).orElseGet(() -> delete(Bytes.of(keys.initialize()))));
         return new Txn(List.of(Compare.absent(leader()), same), ops, List.of(read(Bytes.of(keys.initialize()))));
     }

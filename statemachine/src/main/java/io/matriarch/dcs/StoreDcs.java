@@ -415,7 +415,12 @@ public final class StoreDcs implements Dcs {
      * @param present the system identifier of the data that the caller has, under which the cluster goes on
      */
     public WriteResult forget(String former, Optional<String> present, Duration timeout) {
-        return write(writes.forget(former, present), timeout,
+        return forget(former, present, Map.of(), timeout);
+    }
+
+    /** The same, and in the same transaction replaces the dynamic configuration, unless the new one is empty. */
+    public WriteResult forget(String former, Optional<String> present, Map<String, Object> config, Duration timeout) {
+        return write(writes.forget(former, present, config), timeout,
                 found -> !present.equals(Optional.of(former)) && present.equals(Optional.of(found.value().utf8())),
                 "the cluster has a leader, or its system identifier has changed");
     }

@@ -1,11 +1,17 @@
 package io.matriarch.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.agent.AfterRemoval.Server;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.cluster.LeaseId;
+import io.matriarch.cluster.Member.MemberRecord;
+import io.matriarch.cluster.MemberName;
+import io.matriarch.cluster.PostgresRole;
 import io.matriarch.contract.MemoryReplicatedStore;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.dcs.WriteResult;
@@ -62,7 +68,7 @@ class RemovalAttemptTest {
     @Test
     void thePauseEndsOnTheNodeOfThePrimary() throws Exception {
         dcs.writeConfig(Map.of("pause", true), Optional.empty(), SOON);
-        remove(false, Optional.of(FORMER), Server.PRIMARY_LEFT_IN_PAUSE);
+        remove(false, Optional.of(FORMER), Server.RUNNING_PRIMARY);
         assertEquals(Set.of("loop_wait"), view().config().document().keySet());
     }
 
@@ -71,6 +77,32 @@ class RemovalAttemptTest {
         dcs.writeConfig(Map.of("pause", true), Optional.empty(), SOON);
         remove(false, Optional.of(FORMER), Server.OTHER);
         assertEquals(Set.of("loop_wait"), view().config().document().keySet());
+    }
+
+    @Test
+    void aNodeWithoutDataKeepsThePauseOnlyForAPrimaryThatListens() {
+        dcs.writeConfig(Map.of("pause", true), Optional.empty(), SOON);
+        AfterRemoval allListen = new AfterRemoval(Optional.empty(), Map.of(), Server.OTHER, member -> true);
+        AfterRemoval noneListens = new AfterRemoval(Optional.empty(), Map.of(), Server.OTHER, member -> false);
+        publish(1, PostgresRole.REPLICA);
+        assertFalse(allListen.staysPaused(FORMER, view()));
+        publish(2, PostgresRole.PRIMARY);
+        assertTrue(allListen.staysPaused(FORMER, view()));
+        assertFalse(noneListens.staysPaused(FORMER, view()));
+    }
+
+    @Test
+    void aFounderThatStaysPausedStoresItsInitialConfiguration() {
+        AfterRemoval founder = new AfterRemoval(Optional.empty(), Map.of("ttl", 40), Server.OTHER, member -> true);
+        assertEquals(Map.of("ttl", 40, "pause", true), founder.config(true));
+        assertEquals(Map.of(), founder.config(false));
+    }
+
+    private void publish(int number, PostgresRole role) {
+        MemberRecord member = new MemberRecord(Optional.empty(), Optional.empty(), "running", role, "4.1.0",
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true,
+                Map.of(), Map.of());
+        dcs.publishMember(new MemberName("node" + number), member, new LeaseId(number), Duration.ofSeconds(30), SOON);
     }
 
     private WriteResult remove(boolean keptHere) throws IOException, InterruptedException {

@@ -19,21 +19,22 @@ import java.util.function.Predicate;
 record AfterRemoval(Optional<String> identifier, Map<String, Object> initial, Server server,
         Predicate<Member> listens) {
 
-    enum Server { PRIMARY_LEFT_IN_PAUSE, STANDBY_LEFT_IN_PAUSE, OTHER }
+    enum Server { RUNNING_PRIMARY, STANDBY_LEFT_IN_PAUSE, OTHER }
 
     /** No guard stops a primary that was left running in a pause, so an election would add a second one. */
     boolean staysPaused(String removed, ClusterView view) {
-        boolean keepsItsData = identifier.equals(Optional.of(removed));
-        if (!view.isPaused() || !keepsItsData || server == Server.PRIMARY_LEFT_IN_PAUSE) {
+        if (!view.isPaused() || server == Server.RUNNING_PRIMARY) {
             return false;
         }
-        return server == Server.STANDBY_LEFT_IN_PAUSE || view.members().values().stream()
+        // Its primary's member key may have expired, or that server may be unreachable.
+        boolean isFormerStandby = server == Server.STANDBY_LEFT_IN_PAUSE && identifier.equals(Optional.of(removed));
+        return isFormerStandby || view.members().values().stream()
                 .filter(member -> member.record().role() == PostgresRole.PRIMARY).anyMatch(listens);
     }
 
-    /** Without a configuration, the next leader would restore its cached one. A founder has none. */
+    /** Without a configuration, the next leader would restore its cached one, and a founder writes its own. */
     Map<String, Object> config(boolean paused) {
-        Map<String, Object> document = new LinkedHashMap<>(identifier.isPresent() ? initial : Map.of());
+        Map<String, Object> document = new LinkedHashMap<>(identifier.isPresent() || paused ? initial : Map.of());
         if (paused) {
             document.put("pause", true);
         }

@@ -51,7 +51,7 @@ final class LateRemoval {
     /**
      * To be called before anything is decided on what the store has.
      *
-     * @param leftInPause whether PostgreSQL was left running in a pause
+     * @param leftInPause whether the cluster was paused when an agent last managed this data
      */
     static void carryOut(AgentConfig config, RemovalAttempt attempt, Postgres postgres, boolean leftInPause) {
         try {
@@ -79,9 +79,10 @@ final class LateRemoval {
         Optional<String> identifier = status.systemIdentifier()
                 .filter(id -> status.dataDirectory() == PostgresStatus.DataDirectory.PRESENT);
         Server server = Server.OTHER;
-        if (leftInPause) {
-            boolean isPrimary = status.role() == PostgresRole.PRIMARY;
-            server = isPrimary ? Server.PRIMARY_LEFT_IN_PAUSE : Server.STANDBY_LEFT_IN_PAUSE;
+        if (leftInPause && status.role() != PostgresRole.PRIMARY) {
+            server = Server.STANDBY_LEFT_IN_PAUSE;
+        } else if (leftInPause && status.alive()) {
+            server = Server.RUNNING_PRIMARY;
         }
         return new AfterRemoval(identifier, config.bootstrap().dcs(), server,
                 member -> !member.name().value().equals(config.name()) && listens(member));

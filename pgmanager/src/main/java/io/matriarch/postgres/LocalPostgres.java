@@ -384,6 +384,11 @@ public final class LocalPostgres implements Postgres {
         return isRunning() && core.cache.saysPaused() && core.guard.isOff();
     }
 
+    /** Whether the cluster was paused when an agent last managed this data, whose server may be stopped. */
+    public boolean wasPausedLast() {
+        return core.cache.saysPaused();
+    }
+
     /** Whether a guard that runs says that it watches PostgreSQL under this lock; asked by an agent that comes back. */
     public boolean isWatchedUnder(Revision epoch) {
         return core.guard.isWatching(epoch);

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,22 @@ class RemovalAttemptTest {
         store.failNext(MemoryReplicatedStore.Fault.LOST);
         assertInstanceOf(WriteResult.Applied.class, remove(false));
         assertEquals(PRESENT, identifier());
+    }
+
+    @Test
+    void aRefusalAfterAWriteWithoutAnAnswerProvesNothing() throws Exception {
+        dcs.writeConfig(Map.of("pause", true), Optional.empty(), SOON);
+        publish(1, PostgresRole.PRIMARY);
+        AtomicBoolean probed = new AtomicBoolean();
+        AfterRemoval founder = new AfterRemoval(Optional.empty(), Map.of(), Server.OTHER, member -> {
+            if (!probed.getAndSet(true)) { // the write follows the probe
+                store.failNext(MemoryReplicatedStore.Fault.ANSWER_LOST);
+            }
+            return false;
+        });
+        WriteResult result = new RemovalAttempt(dcs, Optional.empty(), () -> false).remove(note, founder);
+        assertEquals(Optional.empty(), identifier());
+        assertInstanceOf(WriteResult.Unknown.class, result);
     }
 
     @Test

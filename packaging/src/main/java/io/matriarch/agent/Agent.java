@@ -316,7 +316,7 @@ final class Agent {
             RemovalAttempt attempt = new RemovalAttempt(dcs, store.localState(),
                     () -> firstRenewal.keeper().hold().lock().isPresent());
             LateRemoval.carryOut(config, attempt, postgres.port(),
-                    postgres.server().filter(LocalPostgres::wasPausedLast).isPresent());
+                    () -> postgres.server().filter(LocalPostgres::wasPausedLast).isPresent());
             admitted = true;
         } catch (StartupException e) {
             ended.complete(new Effect.Exit(1, e.getMessage()));

@@ -5,17 +5,16 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.Member;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.config.AgentConfig;
-import io.matriarch.config.HostPort;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.raft.OpenPort;
 import io.matriarch.tools.NotedRemoval;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +27,6 @@ final class LateRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(LateRemoval.class);
     private static final Duration OBSERVE = Duration.ofSeconds(2);
     private static final Duration TO_CONNECT = Duration.ofSeconds(1);
-    private static final int POSTGRES_PORT = 5432;
 
     private LateRemoval() {
     }
@@ -53,18 +51,19 @@ final class LateRemoval {
      *
      * @param leftInPause whether the cluster was paused when an agent last managed this data
      */
-    static void carryOut(AgentConfig config, RemovalAttempt attempt, Postgres postgres, boolean leftInPause) {
+    static void carryOut(AgentConfig config, RemovalAttempt attempt, Postgres postgres, BooleanSupplier leftInPause) {
         try {
             Optional<NotedRemoval> note = find(config);
             if (note.isPresent()) {
-                WriteResult result = attempt.remove(note.get(), after(config, postgres.observe(OBSERVE), leftInPause));
+                AfterRemoval after = after(config, postgres.observe(OBSERVE), leftInPause.getAsBoolean());
+                WriteResult result = attempt.remove(note.get(), after);
                 if (result.isApplied()) {
                     LOG.info("removed the keys of cluster {} from the store, as requested while no agent was running", note.get().identifier());
                 } else {
                     LOG.error("the cluster {} was to be removed from the store, and {}. Repeat matriarch remove"
                             + " only if matriarch list still shows this system identifier", note.get().identifier(),
                             result instanceof WriteResult.Rejected refused ? "stays: " + refused.why()
-                                    : "may still be there, since this node cannot read or change the store");
+                                    : "may still be there: " + ((WriteResult.Unknown) result).why());
                 }
                 Files.delete(note.get().file()); // it is about this start alone
             }
@@ -89,12 +88,6 @@ final class LateRemoval {
     }
 
     private static boolean listens(Member member) {
-        try {
-            return member.record().connUrl().flatMap(url -> HostPort.of(URI.create(url), POSTGRES_PORT))
-                    .filter(address -> OpenPort.isAt(address, TO_CONNECT)).isPresent();
-        } catch (IllegalArgumentException e) {
-            LOG.debug("{} has no address that can be read", member.name(), e);
-            return false;
-        }
+        return Twin.serverOf(member).filter(address -> OpenPort.isAt(address, TO_CONNECT)).isPresent();
     }
 }

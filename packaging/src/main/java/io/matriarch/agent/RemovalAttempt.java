@@ -34,6 +34,7 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
     private static final long PAUSE_MILLIS = 500;
     private static final WriteResult IN_USE = new WriteResult.Rejected("it has been in use since the request");
     private static final WriteResult UNKNOWN = new WriteResult.Unknown("this node cannot read or change the store");
+    private static final WriteResult UNCONFIRMED = new WriteResult.Unknown("the answer to the removal was lost");
 
     private record Look(ClusterView view, Sight sight) {
     }
@@ -41,10 +42,11 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
     WriteResult remove(NotedRemoval note, AfterRemoval after) throws IOException, InterruptedException {
         RemovalRule rule = new RemovalRule(note.identifier(), Files.getLastModifiedTime(note.file()).toInstant());
         boolean announced = false;
+        boolean mayBeApplied = false;
         int unanswered = 0;
         while (unanswered < UNANSWERED) {
             if (keptHere.getAsBoolean()) { // those renewals end soon, unless the loop starts
-                return IN_USE;
+                return mayBeApplied ? UNCONFIRMED : IN_USE;
             }
             Optional<Look> look = look();
             Optional<Verdict> verdict = look.map(Look::sight).map(rule::next);
@@ -55,9 +57,13 @@ record RemovalAttempt(StoreDcs dcs, Optional<LocalState> local, BooleanSupplier 
                 announced = true;
             } else {
                 WriteResult result = look.isEmpty() ? UNKNOWN : conclude(verdict.get(), note, after, look.get().view());
+                if (result instanceof WriteResult.Rejected && mayBeApplied) { // the earlier write may be the cause
+                    return UNCONFIRMED;
+                }
                 if (!(result instanceof WriteResult.Unknown)) {
                     return result;
                 }
+                mayBeApplied |= look.isPresent();
                 unanswered++;
             }
             Thread.sleep(PAUSE_MILLIS);

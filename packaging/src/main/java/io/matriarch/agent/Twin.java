@@ -96,12 +96,16 @@ final class Twin {
 
     /** Whether another member has its PostgreSQL at the address of this one: replicas of the one would follow the other. */
     private boolean sharesServer(Member member) {
+        return serverOf(member).filter(config.postgresql().connectAddress()::equals).isPresent();
+    }
+
+    /** Returns the address that a member has published for its PostgreSQL. */
+    static Optional<HostPort> serverOf(Member member) {
         try {
-            return member.record().connUrl().flatMap(url -> HostPort.of(URI.create(url), POSTGRES_PORT))
-                    .filter(config.postgresql().connectAddress()::equals).isPresent();
+            return member.record().connUrl().flatMap(url -> HostPort.of(URI.create(url), POSTGRES_PORT));
         } catch (IllegalArgumentException e) {
             LOG.debug("{} has no address that can be read", member.name(), e);
-            return false;
+            return Optional.empty();
         }
     }
 

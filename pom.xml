@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.matriarch</groupId>
   <artifactId>matriarch</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Matriarch</name>
   <description>High availability for PostgreSQL with embedded consensus</description>

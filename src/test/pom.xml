@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.matriarch</groupId><artifactId>matriarch</artifactId><version>0.4.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent><groupId>io.matriarch</groupId><artifactId>matriarch</artifactId><version>0.5.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>tests</artifactId>
   <properties>
     <!-- true: a test whose program is missing fails instead of being skipped -->

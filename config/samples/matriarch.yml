@@ -21,10 +21,9 @@ raft:
   partner_addrs:
     - 192.0.2.12:2380
     - 192.0.2.13:2380
-  # How long the primary keeps its lock without renewing it: the time to detect a dead node. From 1s to ttl. The default is
-  # 2.5s, and grows up to ttl on a host that is overloaded or has stalled recently.
+  # Override the same keys of the dynamic configuration (see bootstrap.dcs) while this member leads.
+  # If only leader_lease is set here, the lease is fixed.
   # leader_lease: 2.5s
-  # Upper limit of that growth. If only leader_lease is set, the lease is fixed.
   # max_leader_lease: 10s
   # voter, or listener: a peer that receives the Raft log but does not vote, for remote members or more than five. The voters do not
   # list it in their partner_addrs; "matriarch raft promote" makes it a voter.
@@ -134,8 +133,12 @@ postgresql:
 # Used once, when the cluster is bootstrapped. Later changes: matriarch edit-config.
 bootstrap:
   dcs:
-    # Seconds after which a member key expires unless it is renewed. The leader key has the shorter raft.leader_lease.
+    # Seconds after which a member key expires unless it is renewed. The leader key has the shorter leader_lease.
     ttl: 30
+    # How long the primary keeps its lock without renewing it: the time to detect a dead node. From 1s to ttl.
+    # leader_lease: 2.5s
+    # The lease grows up to this limit on a host that is overloaded or has stalled. The default is ttl.
+    # max_leader_lease: 10s
     loop_wait: 10
     retry_timeout: 10
     # A replica this many bytes behind is not promoted.

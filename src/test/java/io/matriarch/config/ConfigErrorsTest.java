@@ -34,9 +34,8 @@ class ConfigErrorsTest {
         reserved name         | name: node1            | name: __patroni_strict_sync_replica_placeholder__ | m.yml:2: name: '__patroni_strict_sync_replica_placeholder__' is not valid; allowed: any name but this one, which is reserved
         empty text            | name: node1            | name: ''        | m.yml:2: name: '' is not valid; allowed: the name of this member, unique in the cluster and without a slash
         unreachable address   | self_addr: 127.0.0.1:2380 | self_addr: 0.0.0.0:2380 | m.yml:14: raft.self_addr: '0.0.0.0:2380' is not valid; allowed: HOST:PORT with a port from 1 to 65535, HOST being one that others can reach, not 0.0.0.0 or *
-        lease too short       | data_dir: /data/raft   | leader_lease: 0.5 | m.yml:15: raft.leader_lease: '0.5' is not valid; allowed: from 1s to 30s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
-        lease above ttl       | data_dir: /data/raft   | leader_lease: 31s | m.yml:15: raft.leader_lease: '31s' is not valid; allowed: from 1s to 30s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
-        unknown unit          | data_dir: /data/raft   | leader_lease: 2parsec | m.yml:15: raft.leader_lease: '2parsec' is not valid; allowed: from 1s to 30s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
+        lease too short       | data_dir: /data/raft   | leader_lease: 0.5 | m.yml:15: raft.leader_lease: '0.5' is not valid; allowed: at least 1s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
+        unknown unit          | data_dir: /data/raft   | leader_lease: 2parsec | m.yml:15: raft.leader_lease: '2parsec' is not valid; allowed: at least 1s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
         word for a choice     | name: node1            | 'name: node1\nguard: maybe' | m.yml:3: guard: 'maybe' is not valid; allowed: one of auto, off
         text for a number     | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: soon' | m.yml:8: postgresql.pg_ctl_timeout: 'soon' is not valid; allowed: a whole number from 0 to 2147483647
         negative number       | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: -1' | m.yml:8: postgresql.pg_ctl_timeout: '-1' is not valid; allowed: a whole number from 0 to 2147483647

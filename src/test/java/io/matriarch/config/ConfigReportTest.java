@@ -1,6 +1,7 @@
 package io.matriarch.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -29,7 +30,8 @@ class ConfigReportTest {
               listen: 127.0.0.1:8008  # m.yml:4
               connect_address: 127.0.0.1:8008  # default
             """), report);
-        assertTrue(report.contains("\n  leader_lease: 2500ms  # default\n"), report);
+        assertTrue(report.contains("\n  role: voter  # default\n"), report);
+        assertFalse(report.contains("leader_lease"), "in a file, a default would override the dynamic configuration");
         assertTrue(report.contains("\n  zone: a  # m.yml:16\n"), report);
     }
 

@@ -1,7 +1,6 @@
 package io.matriarch.config;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -299,9 +298,9 @@ public final class ConfigLoader {
 
     private Optional<RaftConfig> raft(String namespace) {
         Section bootstrap = top.child("bootstrap");
-        Duration ttl = reading.findings().warningsOf(() -> DynamicSettings.check(bootstrap)); // used once, and may be stale
+        reading.findings().warningsOf(() -> DynamicSettings.check(bootstrap)); // used once, and may be stale
         BackupSettings.refuseSecrets(bootstrap);
-        return StoreReader.raft(raftSection(), namespace, ttl);
+        return StoreReader.raft(raftSection(), namespace);
     }
 
     private Optional<EtcdConfig> etcd() {

@@ -48,6 +48,7 @@ final class DynamicSettings {
                 "maximum_lag_counts_unconfirmed_wal", "strict_guard_deadline", "pause")) {
             section.flag(key, false);
         }
+        LeaseKeys.check(section, Duration.ofSeconds(ttl));
         section.flag("manage_synchronized_standby_slots", false);
         section.lists().texts("accepted_findings");
         synchronousMode();

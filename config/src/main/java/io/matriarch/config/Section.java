@@ -22,6 +22,9 @@ import java.util.function.Function;
  */
 final class Section {
 
+    /** The upper limit of a duration that has none. Its nanoseconds fit into a {@code long}. */
+    static final Duration ENDLESS = Duration.ofSeconds(Integer.MAX_VALUE);
+
     private final Reading reading;
     private final List<String> path;
     private final Optional<Setting.Block> block;
@@ -296,7 +299,8 @@ final class Section {
 
     /** A length of time: a number of seconds, or a number with a unit. */
     Duration duration(String key, Duration otherwise, Duration least, Duration most) {
-        String allowed = "from " + DurationText.of(least) + " to " + DurationText.of(most)
+        String allowed = (most.equals(ENDLESS) ? "at least " + DurationText.of(least)
+            : "from " + DurationText.of(least) + " to " + DurationText.of(most))
             + ", as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms";
         Optional<Setting.Scalar> found = scalar(key, allowed);
         if (found.isEmpty()) {

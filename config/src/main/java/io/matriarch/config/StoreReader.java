@@ -1,7 +1,6 @@
 package io.matriarch.config;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,10 +10,6 @@ import java.util.Set;
 /** Reads the sections that say where the cluster's state is: {@code raft}, {@code etcd}, {@code etcd3}. */
 final class StoreReader {
 
-    static final Duration LEADER_LEASE = Duration.ofMillis(2500);
-    /** Leaves the limit to the {@code ttl} of the dynamic configuration. */
-    private static final Duration MAX_LEADER_LEASE = Duration.ofDays(1);
-    static final Duration SHORTEST_LEASE = Duration.ofSeconds(1);
     private static final int ETCD_PORT = 2379;
     /** Keys that say where etcd is. Variables without one of them make no section: a login alone, those of {@code etcd_adapter}. */
     private static final List<String> ETCD_PLACES = List.of("hosts", "host", "url", "proxy", "srv");
@@ -23,8 +18,7 @@ final class StoreReader {
     private StoreReader() {
     }
 
-    /** @param ttl the lease of everything else, which the leader key's never exceeds */
-    static Optional<RaftConfig> raft(Section section, String namespace, Duration ttl) {
+    static Optional<RaftConfig> raft(Section section, String namespace) {
         if (!section.isPresent(List.of("self_addr", "partner_addrs"))) {
             return Optional.empty();
         }
@@ -43,16 +37,14 @@ final class StoreReader {
         section.withoutEffect("peers authenticate with certificates: raft.certfile, keyfile and cafile", "password");
         section.withoutEffect("election timeouts are set automatically", "min_timeout", "max_timeout", "connection_timeout",
             "append_entries_period", "connection_retry_time", "leader_fallback_timeout");
-        Duration lease = section.duration("leader_lease", ttl.compareTo(LEADER_LEASE) < 0 ? ttl : LEADER_LEASE, SHORTEST_LEASE, ttl);
-        boolean fixed = section.has("leader_lease") && !section.has("max_leader_lease");
-        boolean followsTtl = !fixed && section.text("max_leader_lease", "ttl").equals("ttl");
-        Duration most = followsTtl ? MAX_LEADER_LEASE : section.duration("max_leader_lease", lease, lease, ttl);
+        LeaseKeys lease = LeaseKeys.inFile(section);
         String group = section.text("group", namespace);
         if (group.isBlank()) {
             section.bad("group", "a name that all peers of the group share");
         }
-        return Optional.of(new RaftConfig(dataDir.orElse(Path.of("").toAbsolutePath()), self, bind, partners, lease, group,
-            TlsReader.peers(section), part(section, partners), most));
+        return Optional.of(new RaftConfig(dataDir.orElse(Path.of("").toAbsolutePath()), self, bind, partners,
+            lease.lease().orElse(LeaseKeys.USUAL), group, TlsReader.peers(section), part(section, partners),
+            lease.most().orElse(LeaseKeys.UP_TO_TTL), lease));
     }
 
     private static PeerPart part(Section section, List<HostPort> partners) {

@@ -3,6 +3,7 @@ package io.matriarch.ha;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.DynamicNumber;
+import io.matriarch.config.LeaseKeys;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.config.SyncPlacement;
@@ -34,7 +35,6 @@ public final class SettingsMerge {
             settings.site = config.site();
             settings.failsafe = config.raft().isEmpty() && flag(dynamic.get("failsafe_mode"), false);
             settings.votes = config.raft().flatMap(RaftConfig::selfAddr).isPresent();
-            settings.maxLeaderLease = config.raft().map(RaftConfig::maxLeaderLease).orElse(Duration.ZERO);
             // an agent that uses the peers of others does not know how many members there are
             settings.limits = limits(dynamic).withFounders(config.raft().filter(raft -> settings.votes).map(raft -> raft.partnerAddrs().size() + 1).orElse(0));
             settings.slots = SlotSettings.of(dynamic);
@@ -48,7 +48,9 @@ public final class SettingsMerge {
         settings.loopWait = Duration.ofSeconds(timings.loopWait);
         settings.ttl = Duration.ofSeconds(timings.ttl);
         settings.retryTimeout = Duration.ofSeconds(timings.retryTimeout);
-        settings.leaderLease = config.raft().map(RaftConfig::leaderLease).filter(lease -> lease.compareTo(settings.ttl) < 0).orElse(settings.ttl);
+        Optional<LeaseKeys> lease = config.raft().map(raft -> raft.leaseKeys().over(dynamic));
+        settings.leaderLease = lease.map(keys -> keys.usual(settings.ttl)).orElse(settings.ttl);
+        settings.maxLeaderLease = lease.map(keys -> keys.longest(settings.ttl)).orElse(Duration.ZERO);
         settings.primaryStartTimeout = DynamicNumber.PRIMARY_START_TIMEOUT.secondsIn(dynamic);
     }
 

@@ -68,9 +68,13 @@ class ReleasedAgentFormatsTest {
     void stallsOfEveryCauseAreRemembered() throws IOException {
         List<Stall> all = List.of(stall(0, 1500, Cause.STOOD_STILL), stall(1, 2500, Cause.LATE_RENEWAL),
                 stall(2, 3500, Cause.SLOW_START), stall(3, 4500, Cause.STOPPED_CLOCK),
-                stall(4, 5500, Cause.LONG_ROUND_TRIP), stall(5, 6500, Cause.RECURRING_DELAYS));
-        boolean isBefore030 = List.of("d3a07e19", "763e0d02", "e91052f3").contains(written.getFileName().toString());
-        int causesOfRelease = isBefore030 ? 4 : 6;
+                stall(4, 5500, Cause.LONG_ROUND_TRIP), stall(5, 6500, Cause.RECURRING_DELAYS),
+                stall(6, 7500, Cause.STARVED), stall(7, 8500, Cause.SLOW_STORE));
+        int causesOfRelease = switch (written.getFileName().toString()) {
+            case "d3a07e19", "763e0d02", "e91052f3" -> 4;
+            case "05137581" -> 6;
+            default -> 8;
+        };
         assertEquals(all.subList(0, causesOfRelease), new StallFile(written).read().worst());
     }
 

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 public final class Releases {
 
     /** The commits, oldest first. */
-    public static final List<String> COMMITS = List.of("1857a3f", "d3a07e19", "763e0d02", "e91052f3", "05137581");
+    public static final List<String> COMMITS =
+            List.of("1857a3f", "d3a07e19", "763e0d02", "e91052f3", "05137581", "00addc6a");
 
     private Releases() {
     }

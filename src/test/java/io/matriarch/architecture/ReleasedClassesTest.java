@@ -9,6 +9,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,14 +24,15 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * A program that was written against the public classes of a released version still compiles, and no class joins that promise by accident.
- * {@code released/list-classes} made the lists.
+ * A program that was written against the public classes of a released version still compiles, and no class or member
+ * joins that promise by accident. {@code released/list-classes} made the lists.
  */
 class ReleasedClassesTest {
 
@@ -81,6 +86,48 @@ class ReleasedClassesTest {
         assertEquals("", String.join("\n", faults));
     }
 
+    @Test
+    void aPublicMemberIsEitherReleasedOrMarkedInternal() throws IOException, ClassNotFoundException {
+        Map<String, Set<String>> released = new TreeMap<>();
+        for (String release : Releases.COMMITS) {
+            listed(release).forEach((type, members) ->
+                    released.computeIfAbsent(type, name -> new TreeSet<>()).addAll(members));
+        }
+        assertEquals("", String.join("\n", memberFaults(released)));
+    }
+
+    /** An override needs no marker if callers can name the supertype: it is promised if the overridden method is. */
+    static List<String> memberFaults(Map<String, Set<String>> released) throws ClassNotFoundException {
+        List<String> faults = new ArrayList<>();
+        for (ClassListing listing : ClassListing.of(released.keySet())) {
+            String type = listing.type().getName();
+            listing.members().forEach((declaration, member) -> {
+                boolean isReleased = released.get(type).contains(declaration);
+                boolean isMarked = ClassListing.isMarked((AnnotatedElement) member);
+                if (isReleased && isMarked) {
+                    faults.add(type + " has released '" + declaration + "': remove @Internal from it");
+                } else if (!isReleased && !isMarked && ClassListing.overridden(member).isEmpty()) {
+                    faults.add(type + " has '" + declaration + "', which is in no release: " + remedy(member));
+                }
+            });
+        }
+        return faults;
+    }
+
+    private static String remedy(Member member) {
+        String marker = "@Internal (" + Internal.class.getName() + ")";
+        Class<?> type = member.getDeclaringClass();
+        if (type.isRecord() && member instanceof Constructor) {
+            return "mark it " + marker + "; if it is implicit, declare it as '@Internal public "
+                    + type.getSimpleName() + " { }'";
+        }
+        if (type.isRecord() && Stream.of(type.getRecordComponents()).anyMatch(c -> c.getAccessor().equals(member))) {
+            return "mark the component " + marker + ", or the accessor if the record declares it";
+        }
+        boolean mustBePublic = type.isInterface() || (member instanceof Field field && field.isEnumConstant());
+        return (mustBePublic ? "mark it " : "make it package-private, or mark it ") + marker;
+    }
+
     /** Checks a class and the classes nested in it, as far as code outside its package can name them. */
     private static void checkMarker(Class<?> type, Set<String> released, List<String> faults) {
         if (!Modifier.isPublic(type.getModifiers()) && !Modifier.isProtected(type.getModifiers())) {
@@ -121,7 +168,7 @@ class ReleasedClassesTest {
         return listing.toString();
     }
 
-    private static Map<String, Set<String>> members(String listing) {
+    static Map<String, Set<String>> members(String listing) {
         Map<String, Set<String>> types = new TreeMap<>();
         Set<String> members = new TreeSet<>();
         for (String line : listing.lines().toList()) {

@@ -71,7 +71,7 @@ final class StoreCluster implements AutoCloseable {
         return Optional.empty();
     }
 
-    private Optional<JsonNode> ask(int member, String path, String body) {
+    Optional<JsonNode> ask(int member, String path, String body) {
         try {
             return Optional.of(clients.get(member).call(path, body));
         } catch (NoAnswerException e) {
@@ -178,7 +178,7 @@ final class StoreCluster implements AutoCloseable {
     }
 
     /** The first answer there is. */
-    private static <T> T awaitAnswer(String what, Supplier<Optional<T>> question) throws InterruptedException {
+    static <T> T awaitAnswer(String what, Supplier<Optional<T>> question) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         while (true) {
             Optional<T> answer = question.get();

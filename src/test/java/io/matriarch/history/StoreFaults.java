@@ -52,6 +52,7 @@ final class StoreFaults {
             faults.put("Raft leader apart", () -> part(net, cluster.leader(), true, true));
             faults.put("Raft leader deaf", () -> part(net, cluster.leader(), false, true));
             faults.put("Raft leader dumb", () -> part(net, cluster.leader(), true, false));
+            faults.put("one link of the Raft leader lost", () -> dropLink(net, cluster.leader()));
         });
         smallDisk.ifPresent(disk -> faults.put("full disk", () -> fill(disk)));
         faults.put("away until the log is gone", () -> leaveBehind((cluster.leader() + 1) % StoreCluster.SIZE));
@@ -116,6 +117,12 @@ final class StoreFaults {
                 network.block(other, member);
             }
         }
+        TimeUnit.MILLISECONDS.sleep(FAULT_MILLIS);
+        network.unblock();
+    }
+
+    private static void dropLink(NamespaceNetwork network, int leader) throws InterruptedException {
+        network.block(leader, (leader + 1) % StoreCluster.SIZE);
         TimeUnit.MILLISECONDS.sleep(FAULT_MILLIS);
         network.unblock();
     }

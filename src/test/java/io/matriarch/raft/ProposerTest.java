@@ -28,9 +28,10 @@ class ProposerTest {
     private static final Answer DONE = new Answer.Done(42, StoreMachine.Reply.of(new Result.BarrierResult(7)).encode());
 
     private final Threads threads = new Threads();
-    private final Map<String, Fake> targets = new LinkedHashMap<>();
+    private final Map<String, Target> targets = new LinkedHashMap<>();
     private Optional<Target> leader = Optional.empty();
     private volatile boolean heard;
+    private volatile String cutOff = "";
     private final Route route = new Route() {
         @Override
         public Optional<Target> leader() {
@@ -40,6 +41,11 @@ class ProposerTest {
         @Override
         public boolean hearsLeader() {
             return heard;
+        }
+
+        @Override
+        public boolean isCutOff(HostPort address) {
+            return address.host().equals(cutOff);
         }
 
         @Override
@@ -112,13 +118,56 @@ class ProposerTest {
     void aSlowLeaderThatIsHeardIsAwaitedBeyondTheRetriesAndNobodyElseIsAsked() {
         heard = true;
         Fake other = target("b", call -> now(new Answer.NotLeader(Optional.of(new HostPort("a", 1)))));
-        leader = Optional.of(target("a",
-                call -> new CompletableFuture<Answer>().completeOnTimeout(DONE, 1_500, TimeUnit.MILLISECONDS)));
+        Fake slow = target("a",
+                call -> new CompletableFuture<Answer>().completeOnTimeout(DONE, 1_500, TimeUnit.MILLISECONDS));
+        leader = Optional.of(slow);
         try (Proposer impatient = new Proposer(route, threads, Duration.ofMillis(1_100))) {
             committed(impatient.propose(new byte[1], PATIENCE, Lane.URGENT));
         }
         assertEquals(List.of(), other.calls);
-        assertTrue(targets.get("a").calls.size() <= 2, "one copy for each connection");
+        assertTrue(slow.calls.size() <= 2, "one copy for each connection");
+    }
+
+    @Test
+    void aCallIsForwardedWithItsIdentityToALeaderThatIsHeardButCutOff() {
+        heard = true;
+        cutOff = "a";
+        Fake a = target("a", call -> new CompletableFuture<>());
+        leader = Optional.of(a);
+        Relay b = relay("b", now(DONE), new Answer.NotLeader(Optional.of(a.address())));
+        committed(propose(PATIENCE));
+        assertEquals(a.calls.get(0), b.forwarded.get(0));
+        assertEquals(Optional.of(b.address()), proposer.relay());
+        cutOff = "";
+        assertEquals(Optional.empty(), proposer.relay());
+    }
+
+    @Test
+    void nothingIsForwardedToASlowLeaderEvenIfItIsNotHeard() {
+        Relay b = relay("b", now(DONE), new Answer.NotLeader(Optional.of(new HostPort("a", 1))));
+        target("a", call -> new CompletableFuture<Answer>().completeOnTimeout(DONE, 1_000, TimeUnit.MILLISECONDS));
+        committed(propose(PATIENCE));
+        assertEquals(List.of(), b.forwarded);
+    }
+
+    @Test
+    void aForwardedCopyThatHangsDoesNotHideTheNextLeader() {
+        heard = true;
+        cutOff = "a";
+        leader = Optional.of(target("a", call -> new CompletableFuture<>()));
+        Relay b = relay("b", new CompletableFuture<>(), DONE);
+        committed(propose(PATIENCE));
+        assertEquals(1, b.forwarded.size());
+    }
+
+    @Test
+    void aLeaderThatSeemsCutOffIsStillCalledIfNobodyForwards() {
+        cutOff = "a";
+        Answer redirection = new Answer.NotLeader(Optional.of(new HostPort("a", 1)));
+        relay("b", now(redirection), redirection);
+        target("a", call -> now(DONE));
+        committed(propose(PATIENCE));
+        assertEquals(Optional.empty(), proposer.relay());
     }
 
     @Test
@@ -229,6 +278,27 @@ class ProposerTest {
         Fake fake = new Fake(new HostPort(name, 1), behaviour, new CopyOnWriteArrayList<>());
         targets.put(name, fake);
         return fake;
+    }
+
+    private Relay relay(String name, CompletableFuture<Answer> ofLeader, Answer own) {
+        Relay relay = new Relay(new HostPort(name, 1), ofLeader, own, new CopyOnWriteArrayList<>());
+        targets.put(name, relay);
+        return relay;
+    }
+
+    private record Relay(HostPort address, CompletableFuture<Answer> ofLeader, Answer own, List<Call> forwarded)
+            implements Target {
+
+        @Override
+        public CompletableFuture<Answer> propose(Call call, Duration timeout) {
+            return now(own);
+        }
+
+        @Override
+        public CompletableFuture<Answer> forward(Call call, HostPort leader, Duration timeout) {
+            forwarded.add(call);
+            return ofLeader;
+        }
     }
 
     private record Fake(HostPort address, Function<Call, CompletableFuture<Answer>> behaviour, List<Call> calls)

@@ -158,7 +158,9 @@ final class ElectionCalls {
                 }
                 vacant |= itsKey && event.type() == Event.Type.DELETE;
             }
-            if (vacant) {
+            if (vacant && revision > backend.readHere(Store::revision)) {
+                call.end(Status.NO_LEADER); // the change came through another peer, and this one cannot tell who is next
+            } else if (vacant) {
                 tell(revision, backend.readHere(store -> inFront(store, name, revision)));
             }
             if (!call.isReady()) {

@@ -28,6 +28,7 @@ final class WatchStream implements Inbound {
     private long nextId;
     private int leaderless;
     private boolean progressAsked;
+    private long lastTold;
     private boolean notifying;
     private boolean awaitsRoom;
 
@@ -209,6 +210,7 @@ final class WatchStream implements Inbound {
 
     /** Sends the changes of one revision. */
     synchronized void tell(Watcher.Wish wish, long revision, List<Event> events) {
+        lastTold = Math.max(lastTold, revision);
         List<List<Event>> parts = wish.fragment() ? parts(events, wish.prevKv()) : List.of(events);
         for (int i = 0; i < parts.size(); i++) {
             Message message = response(revision, wish.id()).set("fragment", i < parts.size() - 1);
@@ -251,7 +253,11 @@ final class WatchStream implements Inbound {
 
     /** Answers when every watch has been told everything up to {@code revision}. */
     private synchronized void progress(long revision) {
-        if (watchers.values().stream().allMatch(w -> w.seen() >= revision)) {
+        if (lastTold > backend.readHere(Store::revision)) {
+            // Changes came through another peer. A client would resume from the older revision, and get them again.
+            long told = lastTold;
+            call.later(CATCHING_UP_MILLIS, () -> progress(told));
+        } else if (watchers.values().stream().allMatch(w -> w.seen() >= revision)) {
             progressAsked = false;
             send(response(revision, NO_WATCH));
         } else {

@@ -10,7 +10,11 @@ import java.util.UUID;
 record Call(UUID client, long number, byte[] command) {
 
     byte[] encode() {
-        return new WireOut().uuid(client).i64(number).bytes(command).done();
+        return write(new WireOut()).done();
+    }
+
+    WireOut write(WireOut out) {
+        return out.uuid(client).i64(number).bytes(command);
     }
 
     static Call decode(WireIn in) {

@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.cluster.ForeignAnswer;
+import io.matriarch.config.HostPort;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.store.Applied;
 import io.matriarch.store.Bytes;
@@ -73,6 +74,11 @@ final class EmbeddedStore implements ReplicatedStore {
 
     boolean isOut() {
         return out.getAsBoolean();
+    }
+
+    /** See {@link Proposer#relay}. While there is one, the log may not reach this peer. */
+    Optional<HostPort> relay() {
+        return proposer.relay();
     }
 
     @Override
@@ -160,7 +166,7 @@ final class EmbeddedStore implements ReplicatedStore {
             }
             long index = ((Proposer.Fate.Committed) fate).index();
             return state.reached(index).thenApply(v -> true)
-                    .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
+                    .completeOnTimeout(false, relay().isPresent() ? 0 : patience.toNanos(), TimeUnit.NANOSECONDS)
                     .thenApplyAsync(here -> here ? Optional.of(done(state.range(request))) : Optional.empty(), replies);
         });
     }
@@ -194,8 +200,9 @@ final class EmbeddedStore implements ReplicatedStore {
     }
 
     private CompletableFuture<Boolean> reached(OptionalLong index, Duration timeout) {
+        Duration patience = relay().isPresent() ? timers.of(PeerTimers.Timer.REPEAT) : timeout;
         return index.isEmpty() ? CompletableFuture.completedFuture(false) : state.reached(index.getAsLong()).thenApply(v -> true)
-                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS).thenApplyAsync(here -> here, replies);
+                .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS).thenApplyAsync(here -> here, replies);
     }
 
     void majorityFrom(BooleanSupplier source) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The ways of reads from a peer to the one that leads, and how that one answers. */
+/** The ways of reads from a peer to the one that leads, or to a relay in its place, and how that one answers. */
 final class LeaderReads implements CurrentReads.Ways {
 
     /** Answers that are larger are read the slow way, one by one. */
@@ -34,7 +34,7 @@ final class LeaderReads implements CurrentReads.Ways {
 
     @Override
     public Optional<HostPort> leader() {
-        return server.get().flatMap(s -> s.leader().filter(leader -> !leader.equals(s.address())));
+        return server.get().flatMap(s -> store.relay().or(s::leader).filter(leader -> !leader.equals(s.address())));
     }
 
     @Override
@@ -52,15 +52,20 @@ final class LeaderReads implements CurrentReads.Ways {
 
     @Override
     public CompletableFuture<Optional<Iterator<Result>>> here(List<CurrentReads.Read> reads, Duration timeout) {
-        return store.readHere(reads, Optional.empty(), timeout);
+        return store.readHere(reads, Optional.empty(), timeout).thenCompose(results -> {
+            // The barrier may have been the first call to need a relay.
+            Optional<HostPort> relay = results.isPresent() ? Optional.empty() : store.relay();
+            return relay.isEmpty() ? CompletableFuture.completedFuture(results) : ask(relay.get(), reads, timeout)
+                    .thenApply(asked -> asked.size() == reads.size() ? Optional.of(asked.iterator()) : results);
+        });
     }
 
-    /** An empty answer says that this peer does not lead, cannot tell in time, or has too much to send. */
+    /** An empty answer says that this peer has no Raft leader, cannot tell in time, or has too much to send. */
     static CompletableFuture<byte[]> answer(WireIn in, EmbeddedServer server, EmbeddedStore store) {
         Duration timeout = in.patience();
         List<CurrentReads.Read> reads = in.flagged(LeaderReads::read);
         Optional<TermProof.Word> word = in.more() ? Optional.of(new TermProof.Word(in.uuid(), in.i64())) : Optional.empty();
-        if (!server.leading()) {
+        if (!server.leading() && !server.hasFreshContact()) {
             return CompletableFuture.completedFuture(BatchCodec.encodeResults(List.of()));
         }
         return store.readHere(reads, word, timeout)

@@ -82,6 +82,18 @@ final class PathProbes {
         return series != null && series.isUnreachable();
     }
 
+    /**
+     * Checks whether the last probes of a peer were lost or refused, and if so has them continued. That is not the case
+     * for a peer that is only slow.
+     */
+    boolean isCutOff(HostPort peer) {
+        boolean failed = isUnreachable(peer) || (answeredAt.containsKey(peer) && !accepts.contains(peer));
+        if (failed) {
+            suspect(peer);
+        }
+        return failed;
+    }
+
     private void begin(HostPort peer, Runnable whenUnreachable) {
         long now = System.nanoTime();
         // Each connection costs a slow peer more than a heartbeat, so probes back off while the doubt lasts.

@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.HostPort;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
 import java.time.Duration;
@@ -19,13 +20,15 @@ final class PeerCalls implements PeerEndpoint.Calls {
     private final Membership membership;
     private final Administration administration;
     private final Lookout lookout;
+    private final Route route;
     private final EmbeddedStore store;
     private final WatchHub watches;
     private final Executor executor;
     private volatile Supplier<GroupStatus> status;
 
     /** The parts that know the group. */
-    record Group(Formation formation, Membership membership, Administration administration, Lookout lookout) {
+    record Group(Formation formation, Membership membership, Administration administration, Lookout lookout,
+                 Route route) {
     }
 
     PeerCalls(EmbeddedServer server, Group group, EmbeddedStore store, WatchHub watches, Executor executor) {
@@ -34,6 +37,7 @@ final class PeerCalls implements PeerEndpoint.Calls {
         this.membership = group.membership();
         this.administration = group.administration();
         this.lookout = group.lookout();
+        this.route = group.route();
         this.store = store;
         this.watches = watches;
         this.executor = executor;
@@ -50,7 +54,7 @@ final class PeerCalls implements PeerEndpoint.Calls {
             case ACCEPT -> async(in, message -> formation.accept(Charter.read(message)));
             case COMMIT -> async(in, message -> formation.commit(Charter.read(message)));
             case JOIN -> membership.join(Membership.Applicant.decode(in)).thenApply(text -> new WireOut().text(text).done());
-            case PROPOSE -> propose(Call.decode(in));
+            case PROPOSE -> propose(Call.decode(in), in).thenApply(Answer::encode);
             case RANGE -> range(RemoteReads.Request.decode(in));
             case READ -> LeaderReads.answer(in, server, store);
             case TERM -> CompletableFuture.completedFuture(PeerVoters.answer(in, server));
@@ -65,10 +69,20 @@ final class PeerCalls implements PeerEndpoint.Calls {
         };
     }
 
-    /** What no peer could read does not get into the log. */
-    private CompletableFuture<byte[]> propose(Call call) {
+    /**
+     * What no peer could read does not get into the log.
+     *
+     * @param rest see {@link RemoteTarget#forward}. It is not passed on, so no call is forwarded twice
+     */
+    private CompletableFuture<Answer> propose(Call call, WireIn rest) {
         LoggedCalls.commands(call.command());
-        return server.submit(call).thenApply(Answer::encode);
+        if (rest.more()) {
+            HostPort leader = rest.address();
+            if (route.hearsLeader() && server.leader().equals(Optional.of(leader))) {
+                return route.at(leader).propose(call, rest.patience());
+            }
+        }
+        return server.submit(call);
     }
 
     /** Meant for another one that was here before, it need not be said again. */

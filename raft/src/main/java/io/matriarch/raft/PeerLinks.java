@@ -68,6 +68,11 @@ final class PeerLinks implements AutoCloseable {
         return paths;
     }
 
+    /** See {@link PathProbes#isCutOff}. Links without probes cannot rule it out. */
+    boolean isCutOff(HostPort address) {
+        return paths.isEmpty() || paths.get().isCutOff(address);
+    }
+
     PeerLink to(HostPort address) {
         return links.computeIfAbsent(address, maker);
     }

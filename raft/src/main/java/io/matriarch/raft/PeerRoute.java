@@ -34,6 +34,11 @@ final class PeerRoute implements Route {
     }
 
     @Override
+    public boolean isCutOff(HostPort address) {
+        return links.isCutOff(address);
+    }
+
+    @Override
     public List<Target> all() {
         List<Target> targets = new ArrayList<>();
         server.get().filter(s -> s.division().isPresent()).ifPresent(s -> targets.add(new LocalTarget(s)));

@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Gets a command into the log whoever leads, by repeating one call, with one identity, until someone answers that it
- * was applied or the time is over.
+ * was applied or the time is over. While this process is cut off from the Raft leader, other peers are asked to forward
+ * the call.
  *
  * <p>Ordinary calls are bounded to a few in flight; urgent ones (lease renewals, expiries, barriers) pass them, so a
  * renewal never waits for a proposal that is stuck. Threads: any; futures complete on the reply threads.
@@ -60,6 +61,8 @@ final class Proposer implements AutoCloseable {
     private int inFlight;
     private int urgent;
     private volatile Target lastGood;
+    /** The Raft leader that was last heard, or named by a peer. */
+    private volatile HostPort lastLeader;
     private volatile boolean closed;
 
     Proposer(Route route, Threads threads) {
@@ -132,6 +135,17 @@ final class Proposer implements AutoCloseable {
         runs.forEach(Run::hurry);
     }
 
+    /** Returns the peer that last got a call to a Raft leader from which this process is cut off. */
+    Optional<HostPort> relay() {
+        return cutOffLeader().flatMap(leader -> Optional.ofNullable(lastGood).map(Target::address)
+                .filter(address -> !address.equals(leader)));
+    }
+
+    private Optional<HostPort> cutOffLeader() {
+        route.leader().filter(leader -> route.hearsLeader()).ifPresent(leader -> lastLeader = leader.address());
+        return Optional.ofNullable(lastLeader).filter(route::isCutOff);
+    }
+
     /** One call on its way through attempts. */
     private final class Run {
 
@@ -196,21 +210,25 @@ final class Proposer implements AutoCloseable {
             boolean mayBeSent = System.nanoTime() - firstSent <= retryWindow.toNanos();
             Optional<Target> leader = route.leader();
             boolean heard = leader.isPresent() && route.hearsLeader();
+            Optional<HostPort> cutOff = cutOffLeader();
             Target target;
+            boolean isFirstCopy;
             boolean mayBeAnswered;
             synchronized (this) {
                 if (fate.isDone() || after != attempt) {
                     return;
                 }
                 attempt++;
-                target = mayBeSent ? choose(leader, heard) : null;
+                target = mayBeSent ? choose(leader, heard && cutOff.isEmpty()) : null;
+                isFirstCopy = target != null && copies(target) == 0;
                 if (target != null) {
                     open.add(target.address());
                 }
                 mayBeAnswered = !open.isEmpty();
             }
             if (target != null) {
-                send(after + 1, target);
+                // A forwarded copy hangs if the leader is lost. The other one must still find its successor.
+                send(after + 1, target, cutOff.filter(address -> isFirstCopy && !address.equals(target.address())));
             } else if (mayBeSent) {
                 later();
             } else if (mayBeAnswered) {
@@ -221,8 +239,10 @@ final class Proposer implements AutoCloseable {
         }
 
         /** An attempt stays open as long as the call: a late answer is still its answer. */
-        private void send(int mine, Target target) {
-            CompletableFuture<Answer> answer = target.propose(call, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+        private void send(int mine, Target target, Optional<HostPort> forwardTo) {
+            Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+            CompletableFuture<Answer> answer = forwardTo.isPresent() ? target.forward(call, forwardTo.get(), left)
+                    : target.propose(call, left);
             timeouts.limit(timers.of(Timer.REPEAT), answer, () -> {
                 last = target.address() + ": no answer in time";
                 next(mine);
@@ -230,7 +250,7 @@ final class Proposer implements AutoCloseable {
             answer.thenAcceptAsync(a -> answered(mine, target, a), replies);
         }
 
-        /** Returns null if the call has to wait. While this process hears a leader, no other peer knows better. */
+        /** Returns null if the call has to wait. While a leader is heard and reached, no peer knows better. */
         private Target choose(Optional<Target> leader, boolean heard) {
             Target likely = attempt == 1 && !heard ? lastGood : hinted;
             hinted = null;
@@ -266,6 +286,7 @@ final class Proposer implements AutoCloseable {
             open.remove(target.address());
             if (answer instanceof Answer.NotLeader other) {
                 last = "no Raft leader is ready";
+                other.leader().ifPresent(address -> lastLeader = address);
                 hinted = other.leader().filter(a -> !a.equals(target.address())).map(route::at).orElse(null);
                 return hinted != null && mine == attempt && mine <= COPIES;
             } else if (answer instanceof Answer.NotReady busy) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +95,8 @@ public final class RatisPeer implements AutoCloseable {
         watches.attach(state);
         this.route = new PeerRoute(() -> Optional.ofNullable(server), links, config.group(), config.partnerAddrs());
         this.proposer = new Proposer(route, threads);
-        RemoteReads others = new RemoteReads(links, config.group(), route::others, threads, new Age(System::nanoTime));
+        RemoteReads others = new RemoteReads(links, config.group(),
+                () -> proposer.relay().map(List::of).orElseGet(route::others), threads, new Age(System::nanoTime));
         TermProof proof = new TermProof(() -> Optional.ofNullable(server).flatMap(EmbeddedServer::division).flatMap(Leadership::of),
                 new PeerVoters(links, config.group()));
         this.store = new EmbeddedStore(state, watches, proposer, others, proof, threads, identity);
@@ -184,7 +186,8 @@ public final class RatisPeer implements AutoCloseable {
                 new ContactWatch(server, paths, new PeerVoters(links, config.group())));
         identity.afterGreeting(() -> lookout.hearOfRecovery(identity.givenUp()));
         store.outFrom(lookout::isOut);
-        PeerCalls calls = new PeerCalls(server, new PeerCalls.Group(formation, membership, administration, lookout), store, watches,
+        PeerCalls calls = new PeerCalls(server,
+                new PeerCalls.Group(formation, membership, administration, lookout, route), store, watches,
                 threads.submit());
         calls.statusFrom(this::status);
         endpoint.attach(calls);
@@ -192,6 +195,8 @@ public final class RatisPeer implements AutoCloseable {
         store.majorityFrom(route::reachesMajority);
         store.ageFrom(() -> age.get(server));
         lookout.start(threads);
+        WatchRelay relay = new WatchRelay(watches, links, config.group(), threads, route::others);
+        threads.repeat("relay the watches", WatchRelay.CHECK_MILLIS, () -> relay.check(store.localAge()));
         if (record.stage() == Stage.FORMED) {
             // A peer that was given up is to hear of it before an election.
             links.greet(config.group(), route.others());

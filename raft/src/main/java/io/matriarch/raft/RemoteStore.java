@@ -323,6 +323,11 @@ public final class RemoteStore implements ReplicatedStore {
         }
 
         @Override
+        public boolean isCutOff(HostPort address) {
+            return links.isCutOff(address);
+        }
+
+        @Override
         public List<Target> all() {
             return peers.stream().map(this::at).toList();
         }

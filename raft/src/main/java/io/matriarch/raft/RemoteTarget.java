@@ -15,7 +15,17 @@ record RemoteTarget(PeerLink link, String group) implements Target {
 
     @Override
     public CompletableFuture<Answer> propose(Call call, Duration timeout) {
-        return link.call(Rpc.PROPOSE, PeerEndpoint.frame(group, call.encode()), timeout).thenApply(Answer::decode)
+        return send(call.encode(), timeout);
+    }
+
+    /** Peers before 0.5.0 ignore what follows the call. */
+    @Override
+    public CompletableFuture<Answer> forward(Call call, HostPort leader, Duration timeout) {
+        return send(call.write(new WireOut()).address(leader).i64(timeout.toMillis()).done(), timeout);
+    }
+
+    private CompletableFuture<Answer> send(byte[] message, Duration timeout) {
+        return link.call(Rpc.PROPOSE, PeerEndpoint.frame(group, message), timeout).thenApply(Answer::decode)
                 .exceptionally(e -> e.getCause() instanceof PeerLink.Replaced
                         ? new Answer.NotReady(why(e)) : new Answer.Failed(why(e)));
     }

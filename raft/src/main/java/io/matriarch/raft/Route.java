@@ -15,6 +15,11 @@ interface Route {
         return false;
     }
 
+    /** Checks whether the connections of this process to a peer fail. */
+    default boolean isCutOff(HostPort address) {
+        return false;
+    }
+
     /** Every peer that may know more, in the order to try. */
     List<Target> all();
 

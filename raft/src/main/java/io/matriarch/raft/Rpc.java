@@ -23,7 +23,7 @@ enum Rpc {
     PROPOSE,
     /** Read a range. */
     RANGE,
-    /** Read ranges for clients, if you lead. */
+    /** Read ranges for clients, if you lead or hear the leader. */
     READ,
     /** Which is the latest term you know, if you are this peer. */
     TERM,

@@ -10,4 +10,9 @@ interface Target {
     HostPort address();
 
     CompletableFuture<Answer> propose(Call call, Duration timeout);
+
+    /** The same, and a peer in another process that hears the given Raft leader is asked to forward the call to it. */
+    default CompletableFuture<Answer> forward(Call call, HostPort leader, Duration timeout) {
+        return propose(call, timeout);
+    }
 }

@@ -31,6 +31,7 @@ final class WatchHub implements AutoCloseable {
 
     private final Executor executor;
     private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
+    private final Set<Feed> lasting = ConcurrentHashMap.newKeySet();
     private volatile AppliedState state;
 
     WatchHub(Executor executor) {
@@ -45,9 +46,15 @@ final class WatchHub implements AutoCloseable {
     ReplicatedStore.Watch watch(Bytes key, Bytes rangeEnd, long start, ReplicatedStore.WatchListener listener) {
         long next = start > 0 ? start : state.revision() + 1;
         Feed feed = new Feed(key, rangeEnd, next, listener);
+        lasting.add(feed);
         feeds.add(feed);
         feed.signal();
         return feed;
+    }
+
+    /** Returns the open watches of this process, without those that wait {@link #once} for another. */
+    Set<Feed> lasting() {
+        return Set.copyOf(lasting);
     }
 
     /**
@@ -94,7 +101,8 @@ final class WatchHub implements AutoCloseable {
         feeds.forEach(Feed::close);
     }
 
-    private final class Feed implements ReplicatedStore.Watch, Runnable {
+    /** One watch. As a listener, it takes the changes from {@link #rest} on from a second source as well. */
+    final class Feed implements ReplicatedStore.Watch, ReplicatedStore.WatchListener, Runnable {
 
         private final Bytes key;
         private final Bytes rangeEnd;
@@ -108,6 +116,10 @@ final class WatchHub implements AutoCloseable {
             this.rangeEnd = rangeEnd;
             this.next = new AtomicLong(next);
             this.listener = listener;
+        }
+
+        RemoteWatch.Range rest() {
+            return new RemoteWatch.Range(key, rangeEnd, next.get());
         }
 
         /** Whether nothing need be fetched for this change; one that follows on what is known is noted then. */
@@ -152,25 +164,32 @@ final class WatchHub implements AutoCloseable {
                 return s.revision() < from ? Optional.of(List.of()) : s.eventsSince(from);
             });
             if (news.isEmpty()) {
-                close();
-                call(() -> listener.compacted(compacted[0]));
+                compacted(compacted[0]);
                 return;
             }
             for (List<Event> revision : news.get()) {
                 if (closed) {
                     return;
                 }
-                deliver(revision);
+                if (!revision.isEmpty()) {
+                    changed(revision.get(0).kv().modRevision(), revision);
+                }
             }
         }
 
-        private void deliver(List<Event> revision) {
-            if (revision.isEmpty()) {
-                return;
+        @Override
+        public synchronized void compacted(long compactRevision) {
+            if (!closed) {
+                close();
+                call(() -> listener.compacted(compactRevision));
             }
-            long number = revision.get(0).kv().modRevision();
+        }
+
+        /** Neither source leaves a gap, so the first to bring a revision tells it. */
+        @Override
+        public synchronized void changed(long number, List<Event> revision) {
             List<Event> mine = revision.stream().filter(this::isMine).toList();
-            if (number >= next.get() && !mine.isEmpty()) {
+            if (!closed && number >= next.get() && !mine.isEmpty()) {
                 call(() -> listener.changed(number, mine));
             }
             next.accumulateAndGet(number + 1, Math::max);
@@ -193,6 +212,7 @@ final class WatchHub implements AutoCloseable {
         public void close() {
             closed = true;
             feeds.remove(this);
+            lasting.remove(this);
         }
     }
 }

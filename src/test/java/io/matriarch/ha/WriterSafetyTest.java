@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -108,7 +109,7 @@ class WriterSafetyTest {
     }
 
     private static Situation connected(Situation situation) {
-        return with(situation, s -> s.contacts = new Contacts(Optional.empty(), Map.of(), true));
+        return with(situation, s -> s.contacts = new Contacts(Optional.empty(), Map.of(), true, Set.of()));
     }
 
     @Test

@@ -155,6 +155,46 @@ class HttpPeerProbeTest {
     }
 
     @Test
+    void aPositionAndAVoteAreHeardAfterThreeSeconds() throws Exception {
+        OperatorIntent.CutRequest request = new OperatorIntent.CutRequest(new Revision(7), C);
+        CountDownLatch late = new CountDownLatch(1);
+        try (ServerSocket peer = listener(); ServerSocket voter = listener(); HttpPeerProbe probe = probe()) {
+            serve(peer, "HTTP/1.0 200 OK\r\n\r\n{\"role\":\"replica\",\"xlog\":{\"received_location\":7}}", late);
+            serve(voter, "HTTP/1.0 200 OK\r\n\r\n{\"epoch\":7,\"timeline\":1,\"lsn\":99}", late);
+            Map<MemberName, String> urls = Map.of(B, url(voter.getLocalPort()));
+            probe.ask(Map.of(B, url(peer.getLocalPort())), Set.of(B), Set.of(), Duration.ZERO);
+            assertEquals(Map.of(), probe.cut(urls, request, 1, Duration.ofSeconds(3)).get());
+            assertEquals(Set.of(B), probe.voting());
+            late.countDown();
+            assertEquals(Set.of(B), probe.cut(urls, request, 1, Duration.ofSeconds(20)).get().keySet());
+            for (int i = 0; i < 100 && probe.heard().isEmpty(); i++) {
+                Thread.sleep(100);
+            }
+            assertEquals(Set.of(B), probe.heard().keySet());
+        }
+    }
+
+    @Test
+    void aSlowVoterIsAskedTwiceAndCountsUntilItAcceptsNoConnection() throws Exception {
+        OperatorIntent.CutRequest request = new OperatorIntent.CutRequest(new Revision(7), C);
+        try (LocalPeer voter = new LocalPeer(LocalPeer.Habit.KEEPS); HttpPeerProbe probe = probe()) {
+            CountDownLatch answers = voter.hold();
+            Runnable round = () -> probe.cut(Map.of(B, voter.url()), request, 1, Duration.ofMillis(50)).get();
+            while (voter.connections.get() < 6 || voter.requests.get() < 2) {
+                round.run();
+            }
+            assertEquals(2, voter.requests.get());
+            assertEquals(Set.of(B), probe.voting());
+            voter.close(); // both questions stay open
+            for (int i = 0; i < 200 && !probe.voting().isEmpty(); i++) {
+                round.run();
+            }
+            assertEquals(Set.of(), probe.voting());
+            answers.countDown();
+        }
+    }
+
+    @Test
     void aVoteOfAnotherEpochIsNone() throws IOException {
         try (ServerSocket voter = listener(); HttpPeerProbe probe = probe()) {
             serve(voter, "HTTP/1.0 200 OK\r\n\r\n{\"epoch\":6,\"timeline\":1,\"lsn\":99}");
@@ -183,6 +223,7 @@ class HttpPeerProbeTest {
             for (String reason : new String[] {"Access is denied", "Access is denied", "not cut in time"}) {
                 serve(voter, "HTTP/1.0 403 Forbidden\r\n\r\n" + reason);
                 assertEquals(Map.of(), probe.cut(Map.of(B, url(voter.getLocalPort())), request, 1, Duration.ofSeconds(20)).get());
+                assertEquals(Set.of(), probe.voting());
             }
             assertEquals(List.of("WARN b does not vote for this member: 403 Access is denied",
                     "WARN b does not vote for this member: 403 not cut in time"), log.all());

@@ -11,6 +11,7 @@ import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.Effect;
+import io.matriarch.ha.HandoverFacts;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
@@ -133,6 +134,18 @@ class OperatorDeskTest {
         assertEquals(Optional.of(vote), desk.cut(due, Duration.ZERO).vote());
         assertEquals(List.of(Optional.empty(), Optional.of(vote), Optional.empty()), replies);
         assertEquals(Optional.empty(), desk.intent().cut());
+    }
+
+    @Test
+    void aCutThatTheConfigurationFilesDefeatIsRefusedAtOnce() {
+        Observation s = Situation.following().postgres(Situation.replica().with(facts -> facts.handover =
+                new HandoverFacts(Map.of(), false, Optional.empty(), Optional.empty(), true))).seen();
+        LeaderLock lock = s.cluster().orElseThrow().leader().orElseThrow();
+        rounds = () -> desk.afterRound(new Observation(s.now(), s.wall(), s.cluster(), s.lock(), s.postgres(),
+                s.peers(), s.task(), desk.intent(), s.settings(), s.memory()),
+                new Decision(Rule.CUT, "", List.of(), s.memory(), PATIENCE), 0, Map.of());
+        assertEquals("PostgreSQL rejects its configuration files; correct the errors that the view pg_file_settings"
+                + " shows", desk.cut(new CutRequest(lock.epoch(), lock.holder()), Duration.ZERO).refusal());
     }
 
     private void restartSucceeds() {

@@ -42,7 +42,7 @@ final class SimulatedAgent {
     private static final long LEAST_PAUSE = Options.MILLI / 2;
     private static final long COALESCED = 5 * Options.MILLI;
     private static final long PATIENCE = 10 * Options.SECOND;
-    private static final long CUT_PATIENCE = Options.SECOND;
+    private static final long CUT_PATIENCE = 25 * Options.SECOND;
     private static final long COMES_BACK = 3 * Options.SECOND;
     /** So much faster than everything else, or no lease would ever get shorter again. */
     private static final long HOURS_PASS = 1_200;
@@ -156,7 +156,7 @@ final class SimulatedAgent {
     }
 
     /** A holder of the lock asks for this member's vote. Of two that ask, the later one has the say. */
-    void cut(OperatorIntent.CutRequest request, Consumer<CutVote> reply) {
+    void cut(OperatorIntent.CutRequest request, Consumer<Optional<CutVote>> reply) {
         if (demand.filter(d -> d.request.epoch().compareTo(request.epoch()) > 0).isPresent()) {
             return;
         }
@@ -170,7 +170,8 @@ final class SimulatedAgent {
         demand.filter(d -> d.request.epoch().equals(vote.epoch())).ifPresent(d -> {
             demand = Optional.empty();
             d.reply.accept(lastSeen.cluster()
-                    .map(view -> new Ungranted(view, host.name(), lastSeen.postgres().lineage()).limit(vote)).orElse(vote));
+                    .map(view -> new Ungranted(view, host.name(), lastSeen.postgres().lineage()).limit(vote))
+                    .or(() -> Optional.of(vote)));
         });
     }
 
@@ -231,6 +232,7 @@ final class SimulatedAgent {
                 seen.upgrade(), seen.contacts());
         Decision decision = decider.apply(asked);
         if (CutRules.refusal(asked).isPresent()) {
+            demand.orElseThrow().reply.accept(Optional.empty());
             demand = Optional.empty();
         }
         boolean repeats = last != null && last.rule() == decision.rule() && last.effects().equals(decision.effects());
@@ -325,6 +327,6 @@ final class SimulatedAgent {
     }
 
     /** A question that has not been answered. */
-    private record CutDemand(OperatorIntent.CutRequest request, Consumer<CutVote> reply) {
+    private record CutDemand(OperatorIntent.CutRequest request, Consumer<Optional<CutVote>> reply) {
     }
 }

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** How one agent asks the others: over the links there are, answered from what the other agent last published. */
 final class SimulatedPeers implements PeerProbe {
@@ -31,13 +32,21 @@ final class SimulatedPeers implements PeerProbe {
     private static final long WELCOME = 100 * Options.MILLI;
     private static final Duration LOOK = Duration.ofMillis(100);
     private static final Pattern WAIT = Pattern.compile("\\bwait=(\\d+)");
-    private static final Duration LATEST = Duration.ofMillis(2500);
+    private static final Duration LATEST = Duration.ofSeconds(15);
+    private static final long VOTER_ACCEPTS = 600 * Options.MILLI;
 
     private final Machine me;
     private final Network network;
     private final Map<String, Host> byAddress;
     private final Chance chance;
     private final HeardReports heard = new HeardReports();
+    private Votes round = new Votes(null, Map.of(), Map.of());
+    private Runnable onVote = () -> { };
+
+    /** What has become of one request, however often it was sent. */
+    private record Votes(OperatorIntent.CutRequest request, Map<MemberName, CutVote> given,
+                         Map<MemberName, Boolean> possible) {
+    }
 
     SimulatedPeers(Machine me, Network network, Map<String, Host> byAddress, Chance chance) {
         this.me = me;
@@ -127,24 +136,51 @@ final class SimulatedPeers implements PeerProbe {
     public Supplier<Map<MemberName, CutVote>> cut(Map<MemberName, String> apiUrls, OperatorIntent.CutRequest request,
                                                   int needed, Duration patience) {
         Tick end = me.now().plus(patience);
-        Map<MemberName, CutVote> votes = new TreeMap<>();
-        CompletableFuture<Boolean> enough = new CompletableFuture<>();
-        for (Map.Entry<MemberName, String> entry : new TreeMap<>(apiUrls).entrySet()) {
-            Host host = byAddress.get(URI.create(entry.getValue()).getHost());
-            if (host != null && network.isUp(me.id(), host.id())) {
-                host.machine().onAgent(wayTo(host) + Options.MILLI, () ->
-                        host.agent().ifPresent(agent -> agent.cut(request, vote -> answer(host, () -> {
-                            votes.put(entry.getKey(), vote);
-                            if (votes.size() >= needed) {
-                                enough.complete(true);
-                            }
-                        }))));
-            }
+        if (!request.equals(round.request)) {
+            round = new Votes(request, new TreeMap<>(), new TreeMap<>());
         }
+        Votes votes = round;
+        CompletableFuture<Boolean> enough = new CompletableFuture<>();
+        onVote = () -> {
+            if (votes.given.size() >= needed) {
+                enough.complete(true);
+            }
+        };
+        new TreeMap<>(apiUrls).forEach((name, url) -> {
+            if (!votes.given.containsKey(name)) {
+                askForVote(votes, name, byAddress.get(URI.create(url).getHost()));
+            }
+        });
+        onVote.run();
         return () -> {
             me.await(me.clock().toReal(Math.max(0, end.since(me.now()).toNanos())), enough);
-            return Map.copyOf(votes);
+            Map<MemberName, CutVote> came = new TreeMap<>(votes.given);
+            came.keySet().retainAll(apiUrls.keySet());
+            return came;
         };
+    }
+
+    private void askForVote(Votes votes, MemberName name, Host host) {
+        votes.possible.putIfAbsent(name, true);
+        boolean accepts = host != null && host.machine().isAgentAlive()
+                && network.isUp(me.id(), host.id()) && network.isUp(host.id(), me.id());
+        if (!accepts) {
+            me.onAgent(VOTER_ACCEPTS, () -> votes.possible.put(name, votes.given.containsKey(name)));
+        }
+        if (host == null || !network.isUp(me.id(), host.id())) {
+            return;
+        }
+        host.machine().onAgent(wayTo(host) + Options.MILLI, () ->
+                host.agent().ifPresent(agent -> agent.cut(votes.request, vote -> answer(host, () -> {
+                    vote.ifPresent(given -> votes.given.put(name, given));
+                    votes.possible.put(name, votes.given.containsKey(name));
+                    onVote.run();
+                }))));
+    }
+
+    @Override
+    public Set<MemberName> voting() {
+        return round.possible.keySet().stream().filter(round.possible::get).collect(Collectors.toSet());
     }
 
     @Override

@@ -18,6 +18,8 @@ import java.util.Optional;
 final class VoteEndpoint {
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** The cut of a starved member takes several slow rounds. It ends before the connection counts as idle. */
+    private static final Duration LONGEST_CUT = Duration.ofSeconds(25);
     /** This is the only body that is parsed for a client without credentials. */
     private static final int BODY_LIMIT = 8 * 1024;
 
@@ -41,7 +43,7 @@ final class VoteEndpoint {
         if (question.isEmpty()) {
             return Reply.text(400, "epoch and leader are needed");
         }
-        AgentControl.CutReply reply = control.cut(question.get(), PATIENCE);
+        AgentControl.CutReply reply = control.cut(question.get(), LONGEST_CUT);
         if (reply.vote().isEmpty()) {
             return Reply.text(409, reply.refusal());
         }

@@ -7,24 +7,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * When this member has reached the store and the other agents, whatever they answered.
  *
- * @param storeSince since when every observation has had a view, which needs a majority; empty if this one has none
+ * @param storeSince since when every observation has had a view, which needs a majority, and no primary has come and
+ *                   gone between two of them; empty if this one has no view
  * @param reachesMajority whether a majority of the voters accepts connections; only known during a suspension
+ * @param voting the members that were asked for their vote, and have neither refused it nor become unreachable
  */
 @Internal
-public record Contacts(Optional<Tick> storeSince, Map<MemberName, Probes> agents, boolean reachesMajority) {
+public record Contacts(Optional<Tick> storeSince, Map<MemberName, Probes> agents, boolean reachesMajority,
+                       Set<MemberName> voting) {
 
     public static final Contacts NONE = new Contacts(Optional.empty(), Map.of());
 
     public Contacts {
         agents = Map.copyOf(agents);
+        voting = Set.copyOf(voting);
     }
 
     public Contacts(Optional<Tick> storeSince, Map<MemberName, Probes> agents) {
-        this(storeSince, agents, false);
+        this(storeSince, agents, false, Set.of());
+    }
+
+    /** Checks that no gap in this member's view of the store is known to have ended after a moment. */
+    boolean seesStoreSince(Tick moment) {
+        return storeSince.filter(moment::isBefore).isEmpty();
     }
 
     Probes of(MemberName name) {

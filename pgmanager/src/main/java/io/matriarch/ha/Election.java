@@ -31,6 +31,7 @@ import java.util.function.BinaryOperator;
  */
 final class Election {
 
+    /** After so many tries the lock is kept only for votes that may still come. */
     private static final int MOST_TRIES = 4;
     private static final Duration VOTES = Duration.ofMillis(300);
     private static final Duration NO_RACE = Duration.ofSeconds(1);
@@ -232,11 +233,13 @@ final class Election {
         long votes = cuts.keySet().stream().filter(voters::contains).count();
         boolean enough = cuts.containsKey(f.me()) && votes >= needed;
         if (!enough) {
-            SyncMemory.Round round = f.memory().sync().round();
-            int tries = round.epoch().equals(lock.epoch()) ? round.tries() : 0;
-            if (tries < MOST_TRIES || isForced(f) && !isHeldFor(f, f.longestLife())) {
+            SyncMemory.Round round = f.memory().sync().round().next(lock.epoch(), cuts.size(), f.now());
+            boolean stalled = f.now().since(round.since().orElseThrow()).compareTo(f.settings().ttl()) >= 0;
+            boolean goesOn = isForced(f) ? !isHeldFor(f, f.longestLife())
+                    : !stalled && mayStillGet(f, needed, voters, cuts.keySet());
+            if (round.tries() <= MOST_TRIES || goesOn) {
                 return Optional.of(f.decide(Rule.COLLECT_CUTS, "collecting the votes of " + needed + " of " + voters, Facts.SOON,
-                        f.memory().with(m -> m.sync.round = new SyncMemory.Round(lock.epoch(), tries + 1)),
+                        f.memory().with(m -> m.sync.round = round),
                         new Effect.CollectCuts(lock.epoch(), voters, needed, VOTES)));
             }
             if (!isForced(f)) {
@@ -255,6 +258,18 @@ final class Election {
         }
         Optional<Decision> first = better.flatMap(name -> catchUp(f, name));
         return first.isPresent() || enough && better.isEmpty() ? first : force(f, key, better);
+    }
+
+    /** Checks whether this member and enough voters have voted or are still at work on their cut. */
+    private static boolean mayStillGet(Facts f, int needed, Set<MemberName> voters, Set<MemberName> voted) {
+        Set<MemberName> possible = new TreeSet<>(f.seen().contacts().voting());
+        possible.removeIf(name -> f.member(name).isEmpty()
+                || PromotionTrouble.withholdsVote(f.view().orElseThrow(), name));
+        possible.addAll(voted);
+        if (!PromotionTrouble.cannotCut(f.seen())) {
+            possible.add(f.me());
+        }
+        return possible.contains(f.me()) && voters.stream().filter(possible::contains).count() >= needed;
     }
 
     /**

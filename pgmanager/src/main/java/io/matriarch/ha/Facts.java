@@ -185,7 +185,9 @@ record Facts(Observation seen, HaMemory memory) {
             return Optional.empty();
         }
         Tick asked = memory.asked().get().at();
-        if (now().since(asked).compareTo(ANSWERS_KEEP) > 0) {
+        boolean outdated = purpose == Purpose.RACE ? !seen.contacts().seesStoreSince(asked)
+                : now().since(asked).compareTo(ANSWERS_KEEP) > 0;
+        if (outdated) {
             return Optional.empty();
         }
         Map<MemberName, PeerReport> fresh = new TreeMap<>();

@@ -95,7 +95,10 @@ final class LeaderRace {
         if (forgotten.isPresent()) {
             return forgotten.get();
         }
-        Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.RACE);
+        // A late answer may be the last one of its member, so it never holds up a race that is won without it.
+        Optional<Map<MemberName, PeerReport>> answers = f.answers(Purpose.RACE)
+                .map(timely -> mayTake(f, view, timely, new ArrayList<>()) ? timely
+                        : Liveness.withLateAnswers(f, timely));
         if (answers.isEmpty()) {
             return f.ask(Rule.RACE_ASKS, "asking the other members for their WAL positions", Purpose.RACE,
                     f.memory().formerLeader(), Liveness.patience(f));

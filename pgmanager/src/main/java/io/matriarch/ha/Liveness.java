@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -88,6 +89,26 @@ public final class Liveness {
             }
         }
         return slow;
+    }
+
+    /**
+     * Adds the answers to earlier questions that were put after the lock had ended. Each counts until the next answer
+     * has taken twice as long, so that a member that has died since drops out.
+     */
+    static Map<MemberName, PeerReport> withLateAnswers(Facts f, Map<MemberName, PeerReport> timely) {
+        Map<MemberName, PeerReport> answers = new TreeMap<>(timely);
+        Tick unlocked = f.memory().unlockedSince().orElse(f.now());
+        Tick asked = f.memory().asked().orElseThrow().at();
+        f.seen().peers().forEach((name, report) -> {
+            boolean ofThisRace = !report.askedAt().isBefore(unlocked)
+                    && f.seen().contacts().seesStoreSince(report.askedAt());
+            Duration took = report.receivedAt().since(report.askedAt());
+            boolean overdue = f.now().since(report.silentSince().orElse(asked)).compareTo(took.multipliedBy(2)) >= 0;
+            if (ofThisRace && !overdue) {
+                answers.put(name, report);
+            }
+        });
+        return answers;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.config.Internal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -136,9 +137,27 @@ public record SyncMemory(Optional<SyncState> known, String names, Optional<Tick>
      *
      * @param epoch of the lock
      * @param tries how often the voters were asked
+     * @param votes how many members have voted
+     * @param since when that number was first seen; empty before the first try
      */
-    public record Round(Revision epoch, int tries) {
+    public record Round(Revision epoch, int tries, @Internal int votes, @Internal Optional<Tick> since) {
 
         static final Round NONE = new Round(Revision.ABSENT, 0);
+
+        @Internal
+        public Round {
+        }
+
+        /** A round without votes. */
+        public Round(Revision epoch, int tries) {
+            this(epoch, tries, 0, Optional.empty());
+        }
+
+        /** Returns the round of a lock with one more try, which begins with so many votes. */
+        Round next(Revision lock, int count, Tick now) {
+            Round last = epoch.equals(lock) ? this : NONE;
+            return new Round(lock, last.tries + 1, count, count > last.votes ? Optional.of(now)
+                    : last.since.or(() -> Optional.of(now)));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.loop;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.Secret;
 import io.matriarch.ha.Contacts.Probes;
@@ -43,8 +44,10 @@ public final class HttpPeerProbe implements PeerProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpPeerProbe.class);
     private static final Duration WELCOME = Duration.ofMillis(40);
-    /** A vote may come while the next round waits for it. */
-    private static final Duration LATEST_VOTE = Duration.ofMillis(1200);
+    /** A vote may come while a later round waits for it. The voter gives up first. */
+    private static final Duration LATEST_VOTE = Duration.ofSeconds(30);
+    /** A dead voter is known before the candidate's usual tries are over. */
+    private static final Duration VOTER_ACCEPTS = Duration.ofMillis(600);
     /** A status that comes while nobody waits for it any more still tells that the member is alive, and how far it was. */
     private static final Duration LATEST_STATUS = Duration.ofMillis(2500);
     /** Ends before TCP repeats its SYN. Otherwise all probes of an interruption would begin TLS handshakes after it. */
@@ -85,7 +88,11 @@ public final class HttpPeerProbe implements PeerProbe {
                                            Set<MemberName> welcome, Duration patience) {
         Answers<PeerReport> answers = new Answers<>();
         Tick asked = ticker.now();
-        send(apiUrls, answers, (name, url) -> status(name, url, asked, patience.compareTo(LATEST_STATUS) < 0 ? LATEST_STATUS : patience));
+        Duration brief = LeaseSpans.longer(patience, LATEST_STATUS);
+        // Questions to a member that accepts connections and never answers must not use up the threads.
+        boolean hasSpareThreads = threads.getActiveCount() < MOST_THREADS / 4;
+        Duration latest = hasSpareThreads ? LeaseSpans.longer(brief, SlowMembers.LONGEST_WAIT) : brief;
+        send(apiUrls, answers, (name, url) -> status(name, url, asked, latest, brief));
         Set<MemberName> needs = new HashSet<>(needed);
         needs.retainAll(apiUrls.keySet());
         Set<MemberName> everyone = new HashSet<>(needs);
@@ -138,10 +145,6 @@ public final class HttpPeerProbe implements PeerProbe {
         return heard.probes();
     }
 
-    private Optional<PeerReport> status(MemberName name, String url, Tick asked, Duration patience) {
-        return status(name, url, asked, patience, patience);
-    }
-
     private Optional<PeerReport> status(MemberName name, String url, Tick asked, Duration patience, Duration connect) {
         heard.asked(name, asked);
         Optional<PeerReport> report = exchange(name, url, "GET", uri -> path(uri, "/patroni"), "", patience, connect)
@@ -162,6 +165,10 @@ public final class HttpPeerProbe implements PeerProbe {
         VoteRound votes = round;
         String question = PeerReports.question(request);
         apiUrls.forEach((name, url) -> {
+            if (votes.isOpen(name)) {
+                execute(() -> votes.reached(name, connections.accepts(url, VOTER_ACCEPTS)),
+                        () -> votes.reached(name, false));
+            }
             if (votes.ask(name)) {
                 execute(() -> votes.settle(name, post(name, url, "/cut", question, LATEST_VOTE)
                         .flatMap(reply -> vote(votes, name, reply)).orElse(null)), () -> votes.settle(name, null));
@@ -172,6 +179,12 @@ public final class HttpPeerProbe implements PeerProbe {
             came.keySet().retainAll(apiUrls.keySet());
             return came;
         };
+    }
+
+    @Internal
+    @Override
+    public Set<MemberName> voting() {
+        return round.voting();
     }
 
     private static Optional<CutVote> vote(VoteRound votes, MemberName name, HttpReply reply) {

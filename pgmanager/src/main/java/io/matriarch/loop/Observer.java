@@ -96,7 +96,7 @@ final class Observer {
         }
         LockHold hold = keeper.hold();
         OperatorIntent wanted = settings.failsafe() ? intent.withPromise(keeper.promise().given(settings.ttl())) : intent;
-        storeSince = view.isPresent() ? Optional.of(storeSince.orElse(now)) : Optional.empty();
+        storeSince = view.map(next -> storeSince.filter(since -> !hasMissedPrimary(next)).orElse(now));
         lastView = view.isPresent() ? view : lastView;
         PostgresStatus counted = lastView.isEmpty() ? postgres
                 : new Ungranted(lastView.get(), settings.me(), postgres.lineage()).limit(postgres);
@@ -106,7 +106,13 @@ final class Observer {
                 wanted, settings, memory, cuts,
                 ports.postgres().restoreSite().map(RestoreSite::files).orElse(RestoreFiles.NONE), upgrade(),
                 new Contacts(storeSince, ports.peers().probes(),
-                        postgres.guard().suspended() && ports.dcs().reachesMajority()));
+                        postgres.guard().suspended() && ports.dcs().reachesMajority(), ports.peers().voting()));
+    }
+
+    /** Checks whether the lock was free in two successive views, although a holder has written in between. */
+    private boolean hasMissedPrimary(ClusterView next) {
+        return next.leader().isEmpty() && lastView.filter(last -> last.leader().isEmpty()
+                && !(last.status().equals(next.status()) && last.timelines().equals(next.timelines()))).isPresent();
     }
 
     private boolean isLapsedUnderWatch(PostgresStatus postgres, Tick now) {

@@ -35,6 +35,8 @@ public final class PeerConnections implements AutoCloseable {
     private static final Duration LONGEST_IDLE = Duration.ofSeconds(25);
     /** A certificate that was renewed meanwhile is shown, and asked for, by a new connection only. */
     private static final Duration LONGEST_KEPT = Duration.ofMinutes(1);
+    /** Leaves a busy machine the time to resolve a name. */
+    private static final Duration LOOKUP = Duration.ofSeconds(5);
 
     private final Ticker ticker;
     private final Supplier<SSLSocketFactory> tls;
@@ -60,7 +62,7 @@ public final class PeerConnections implements AutoCloseable {
     HttpReply exchange(URI uri, String method, String path, String headers, String content, Duration patience,
                        Duration connectTimeout) throws IOException {
         boolean secure = "https".equalsIgnoreCase(uri.getScheme());
-        HostPort address = HostPort.of(uri, secure ? 443 : 80).orElseThrow(() -> new IOException("no host in the URL"));
+        HostPort address = address(uri);
         byte[] request = (method + " " + path + " HTTP/1.0\r\nHost: " + address + "\r\nConnection: keep-alive\r\n" + headers + "\r\n"
                 + content).getBytes(StandardCharsets.UTF_8);
         Tick end = ticker.now().plus(patience);
@@ -77,6 +79,22 @@ public final class PeerConnections implements AutoCloseable {
             }
         }
         return over(connect(address, secure, end, connectTimeout), key, request, end);
+    }
+
+    /** Checks whether a new connection is accepted. The kernel does that however slow the agent is. */
+    boolean accepts(String url, Duration timeout) {
+        try {
+            close(connect(address(URI.create(url)), false, ticker.now().plus(LOOKUP), timeout));
+            return true;
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("{} accepts no connection", url, e);
+            return false;
+        }
+    }
+
+    private static HostPort address(URI uri) throws IOException {
+        return HostPort.of(uri, "https".equalsIgnoreCase(uri.getScheme()) ? 443 : 80)
+                .orElseThrow(() -> new IOException("no host in the URL"));
     }
 
     private HttpReply over(Connection connection, String key, byte[] request, Tick end) throws IOException {

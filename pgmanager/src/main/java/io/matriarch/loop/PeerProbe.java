@@ -2,6 +2,7 @@ package io.matriarch.loop;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.Contacts.Probes;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
@@ -52,6 +53,15 @@ public interface PeerProbe extends AutoCloseable {
      */
     Supplier<Map<MemberName, CutVote>> cut(Map<MemberName, String> apiUrls, OperatorIntent.CutRequest request, int needed,
                                            Duration patience);
+
+    /**
+     * Returns the members that were sent the latest request of {@link #cut}, and have neither refused it nor become
+     * unreachable. By the same thread.
+     */
+    @Internal
+    default Set<MemberName> voting() {
+        return Set.of();
+    }
 
     /**
      * Asks members to promise not to take the leader lock while the asker leads without the store; waits for all of them.

@@ -6,6 +6,8 @@ import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.Tick;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The votes for one request as they come in, however often it is sent. A vote that came too late for one wait counts in the
@@ -13,10 +15,14 @@ import java.util.Map;
  */
 final class VoteRound {
 
+    /** The second question replaces one that went into a dead connection. More would only burden a slow voter. */
+    private static final int MOST_OPEN = 2;
+
     private final OperatorIntent.CutRequest request;
     private final Map<MemberName, CutVote> votes = new HashMap<>();
     private final Map<MemberName, Integer> open = new HashMap<>();
     private final Map<MemberName, String> refusals = new HashMap<>();
+    private final Map<MemberName, Boolean> voting = new HashMap<>();
 
     VoteRound(OperatorIntent.CutRequest request) {
         this.request = request;
@@ -26,13 +32,31 @@ final class VoteRound {
         return other.equals(request);
     }
 
-    /** Notes that a member is asked; false when it has voted already. */
+    /** Notes that a member is asked; false when it has voted already, or has enough questions open. */
     synchronized boolean ask(MemberName name) {
-        boolean needed = !votes.containsKey(name);
+        boolean needed = !votes.containsKey(name) && open.getOrDefault(name, 0) < MOST_OPEN;
         if (needed) {
             open.merge(name, 1, Integer::sum);
+            voting.putIfAbsent(name, true);
         }
         return needed;
+    }
+
+    /** Checks whether a member has been asked, and has not answered yet. */
+    synchronized boolean isOpen(MemberName name) {
+        return open.containsKey(name) && !votes.containsKey(name);
+    }
+
+    /** Notes whether a member accepts connections. That matters only while it owes an answer. */
+    synchronized void reached(MemberName name, boolean accepts) {
+        if (isOpen(name)) {
+            voting.put(name, accepts);
+        }
+    }
+
+    /** Returns the members that have voted or may still do so. */
+    synchronized Set<MemberName> voting() {
+        return voting.keySet().stream().filter(voting::get).collect(Collectors.toSet());
     }
 
     /** What became of one question; null when there was no answer. A vote for something else counts for nothing. */
@@ -41,6 +65,7 @@ final class VoteRound {
         if (vote != null && vote.epoch().equals(request.epoch())) {
             votes.put(name, vote);
         }
+        voting.put(name, votes.containsKey(name));
         notifyAll();
     }
 

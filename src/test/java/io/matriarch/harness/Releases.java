@@ -39,6 +39,11 @@ public final class Releases {
         return COMMITS.subList(COMMITS.indexOf("05137581"), COMMITS.size());
     }
 
+    /** Returns the releases for which {@code released/record-group} and {@code record-side-files} ran. */
+    public static List<String> withIdentities() {
+        return COMMITS.subList(COMMITS.indexOf("00addc6a"), COMMITS.size());
+    }
+
     /** Returns a file or directory in {@code released/}. */
     public static Path file(String name) {
         return Path.of("src/test/resources/released", name);

@@ -2,16 +2,24 @@ package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.matriarch.config.HostPort;
+import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
+import io.matriarch.harness.Program;
 import io.matriarch.harness.Releases;
+import io.matriarch.raft.GroupChange;
+import io.matriarch.raft.RemoteStore;
 import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.LocalCluster;
+import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.RestDoor;
+import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.YamlSettings;
 import io.matriarch.users.Processes;
 import java.io.IOException;
@@ -19,8 +27,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +88,8 @@ class RollingUpgradeIT {
     @MethodSource("releases")
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
     void agentsAreReplacedOneByOne(String release, @TempDir Path dir) throws Exception {
-        try (RunningCluster running = start(release, dir)) {
+        programs = ReleasedProgram.find(release, dir);
+        try (RunningCluster running = start(ClusterBuilder.in(dir))) {
             Map<String, JsonNode> shapes = answers(running);
             script(running, programs.released());
             // A roll takes over SIGINT, so it gets a process of its own.
@@ -103,25 +115,47 @@ class RollingUpgradeIT {
         }
     }
 
-    /** With one and with two upgraded agents, the node of the primary is lost, and a member of the other version takes over. */
+    /**
+     * With one and with two upgraded agents, the node of the primary loses power, and a member of the other version
+     * takes over. That is repeated with a Raft leader of each version that the surviving nodes have.
+     */
     @Test
+    @Needs({Program.IP, Program.NFT})
     @Timeout(value = 20, unit = TimeUnit.MINUTES) // includes the build of the release
     void noAcknowledgedRowIsLostByAFailoverInAnyMixedState(@TempDir Path dir) throws Exception {
-        try (RunningCluster running = start(releases().get(releases().size() - 1), dir)) {
+        assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
+        programs = ReleasedProgram.find(releases().get(releases().size() - 1), dir);
+        try (RunningCluster running = start(ClusterBuilder.in(dir).network(NamespaceNetwork.create(3)))) {
             running.writeSlowly();
             LocalAgent old = running.primary();
-            for (LocalAgent upgraded : running.cluster().agents().stream().filter(agent -> agent != old).toList()) {
+            Set<LocalAgent> replaced = new HashSet<>();
+            for (LocalAgent upgraded : others(running, old)) {
                 programs.replace(upgraded);
+                replaced.add(upgraded);
                 running.awaitWhole();
-                failOver(running, old, upgraded);
-                failOver(running, upgraded, old);
+                for (LocalAgent raftLeader : oneOfEachVersion(others(running, old), replaced)) {
+                    failOver(running, old, upgraded, raftLeader);
+                }
+                for (LocalAgent raftLeader : oneOfEachVersion(others(running, upgraded), replaced)) {
+                    failOver(running, upgraded, old, raftLeader);
+                }
             }
             LocalAgent successor = running.replica();
             programs.replace(old);
             running.awaitWhole();
-            failOver(running, old, successor);
+            failOver(running, old, successor, successor);
             assertOneIdentity(running);
         }
+    }
+
+    private static List<LocalAgent> others(RunningCluster running, LocalAgent excluded) {
+        return running.cluster().agents().stream().filter(agent -> agent != excluded).toList();
+    }
+
+    private static Collection<LocalAgent> oneOfEachVersion(List<LocalAgent> agents, Set<LocalAgent> replaced) {
+        Map<Boolean, LocalAgent> byVersion = new TreeMap<>();
+        agents.forEach(agent -> byVersion.putIfAbsent(replaced.contains(agent), agent));
+        return byVersion.values();
     }
 
     private static void assertOneIdentity(RunningCluster running) throws IOException {
@@ -134,27 +168,45 @@ class RollingUpgradeIT {
         assertEquals(1, Set.copyOf(identities).size(), identities::toString);
     }
 
-    private RunningCluster start(String release, Path dir) throws Exception {
-        programs = ReleasedProgram.find(release, dir);
-        return RunningCluster.start(ClusterBuilder.in(dir).launch(programs.launch()),
+    private RunningCluster start(ClusterBuilder builder) {
+        return RunningCluster.start(builder.launch(programs.launch()),
                 agent -> ReleasedProgram.use(agent.site(), programs.released()));
     }
 
     /** The priority only breaks a tie, so the failover is repeated if the third member had more WAL. */
-    private static void failOver(RunningCluster running, LocalAgent lost, LocalAgent successor) throws IOException {
+    private static void failOver(RunningCluster running, LocalAgent lost, LocalAgent successor, LocalAgent raftLeader) {
         reconfigure(running, successor, settings -> settings.add("tags", Map.of("failover_priority", 2)));
         for (int attempt = 0; attempt == 0 || (attempt < FAILOVER_ATTEMPTS && running.primary() != successor); attempt++) {
             move(running, lost);
+            moveRaftLeadership(running, raftLeader);
+            running.cluster().cut(lost); // first, so that no peer sees a connection close
             lost.killNode();
             running.await("another member leads", () -> running.cluster().primary().filter(agent -> agent != lost).isPresent());
             running.awaitWrites();
             running.assertNothingLost();
+            running.cluster().heal(lost);
             lost.start();
+            // Until then, the other members show its key from before the loss.
+            running.await(lost.name() + " reports that it streams", () -> lost.rest().object("/patroni")
+                    .filter(status -> "streaming".equals(status.get("replication_state"))).isPresent());
             running.awaitWhole();
         }
         assertEquals(successor.name(), running.primary().name());
         running.assertNothingLost();
         reconfigure(running, successor, settings -> settings.remove("tags"));
+    }
+
+    private static void moveRaftLeadership(RunningCluster running, LocalAgent to) {
+        HostPort address = new HostPort(to.site().host(), to.site().raftPort());
+        try (RemoteStore store = RemoteStore.connect(List.of(address), "/service")) {
+            running.await(to.name() + " is the Raft leader", () -> {
+                boolean leads = running.cluster().raftLeader().equals(Optional.of(to));
+                if (!leads) {
+                    store.change(new GroupChange.Transfer(Optional.of(address)), false); // may be refused for now
+                }
+                return leads;
+            });
+        }
     }
 
     private static void reconfigure(RunningCluster running, LocalAgent agent, Consumer<YamlSettings> change) {

@@ -8,6 +8,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.Closed;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.Effect;
@@ -17,6 +18,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.OperatorIntent.CutRequest;
+import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Rule;
 import io.matriarch.ha.Situation;
 import io.matriarch.ha.Upstream;
@@ -137,15 +139,21 @@ class OperatorDeskTest {
     }
 
     @Test
-    void aCutThatTheConfigurationFilesDefeatIsRefusedAtOnce() {
-        Observation s = Situation.following().postgres(Situation.replica().with(facts -> facts.handover =
-                new HandoverFacts(Map.of(), false, Optional.empty(), Optional.empty(), true))).seen();
+    void aFailedCutIsRefusedAtOnceOnlyIfTheConfigurationFilesMayDefeatIt() {
+        String failed = "the cut has failed; see this agent's log";
+        assertEquals(failed, afterFailedCut(Situation.replica().with(facts -> facts.handover =
+                new HandoverFacts(Map.of(), false, Optional.empty(), Optional.empty(), true))));
+        assertEquals(failed, afterFailedCut(Situation.replica().with(facts -> facts.closed = Closed.CONSISTENT)));
+        assertEquals("not cut in time", afterFailedCut(Situation.replica()), "the request is left open");
+    }
+
+    private String afterFailedCut(PostgresStatus postgres) {
+        Observation s = Situation.following().postgres(postgres).seen();
         LeaderLock lock = s.cluster().orElseThrow().leader().orElseThrow();
         rounds = () -> desk.afterRound(new Observation(s.now(), s.wall(), s.cluster(), s.lock(), s.postgres(),
                 s.peers(), s.task(), desk.intent(), s.settings(), s.memory()),
                 new Decision(Rule.CUT, "", List.of(), s.memory(), PATIENCE), 0, Map.of());
-        assertEquals("PostgreSQL rejects its configuration files; correct the errors that the view pg_file_settings"
-                + " shows", desk.cut(new CutRequest(lock.epoch(), lock.holder()), Duration.ZERO).refusal());
+        return desk.cut(new CutRequest(lock.epoch(), lock.holder()), Duration.ZERO).refusal();
     }
 
     private void restartSucceeds() {

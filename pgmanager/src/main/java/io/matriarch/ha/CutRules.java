@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.SyncState;
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,15 @@ public final class CutRules {
         }
         boolean elected = view.sync().flatMap(SyncState::leader).equals(Optional.of(request.asker()));
         return elected ? Optional.of(request.asker() + " has been elected already") : Optional.empty();
+    }
+
+    /**
+     * Checks whether a failed cut is worth no further wait, because an error in the configuration files defeats it. A
+     * standby that accepts no connections does not report such an error, so it is given no extra time either.
+     */
+    @Internal
+    public static boolean failsForGood(Observation seen) {
+        return seen.postgres().handover().rejectsFiles() || seen.postgres().closed() != Closed.NO;
     }
 
     static Optional<Decision> decide(Facts f) {

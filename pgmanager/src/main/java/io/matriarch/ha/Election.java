@@ -266,7 +266,7 @@ final class Election {
         possible.removeIf(name -> f.member(name).isEmpty()
                 || PromotionTrouble.withholdsVote(f.view().orElseThrow(), name));
         possible.addAll(voted);
-        if (!PromotionTrouble.cannotCut(f.seen())) {
+        if (!CutRules.failsForGood(f.seen())) {
             possible.add(f.me());
         }
         return possible.contains(f.me()) && voters.stream().filter(possible::contains).count() >= needed;

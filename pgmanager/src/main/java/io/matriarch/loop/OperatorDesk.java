@@ -297,9 +297,8 @@ final class OperatorDesk implements AgentControl {
         boolean done = has(decision, performed, e -> e instanceof Effect.Cut c && c.epoch().equals(cut.request.epoch()));
         if (done && vote.isPresent()) {
             cut.reply.complete(new CutReply(vote, ""));
-        } else if (decision.rule() == Rule.CUT && seen.postgres().handover().rejectsFiles()) {
-            cut.reply.complete(new CutReply(Optional.empty(), "PostgreSQL rejects its configuration files;"
-                    + " correct the errors that the view pg_file_settings shows"));
+        } else if (decision.rule() == Rule.CUT && CutRules.failsForGood(seen)) {
+            cut.reply.complete(new CutReply(Optional.empty(), "the cut has failed; see this agent's log"));
         } else {
             CutRules.refusal(seen).ifPresent(why -> cut.reply.complete(new CutReply(Optional.empty(), why)));
         }

@@ -81,6 +81,14 @@ class SlowElectionTest {
         assertEquals(Rule.RACE_ASKS, s.decision().rule(), "another member may have led meanwhile");
     }
 
+    @Test
+    void aStandbyWaitsForTheServerOfItsNewLeaderForHalfOfItsLease() {
+        Situation s = Situation.following().postgres(Situation.replicaFollowing(Optional.empty(), false))
+                .answer(B, Situation.replicaAt(5000).waitingFor(0, Optional.of(Duration.ofSeconds(10))));
+        Operation.Follow follow = (Operation.Follow) ((Effect.Begin) s.decision().effects().get(0)).operation();
+        assertEquals(Duration.ofSeconds(5), follow.patience());
+    }
+
     /** a has the lock and its own vote, needs those of c and d, and has had its usual tries. */
     private static Situation candidate(MemberName... voting) {
         Situation s = Situation.leading().postgres(Situation.replica()).member(D, PostgresRole.REPLICA, Map.of())

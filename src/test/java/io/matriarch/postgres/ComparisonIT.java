@@ -62,6 +62,19 @@ class ComparisonIT extends ThreeMembers {
     }
 
     @Test
+    void aSlowLoginIsAwaitedForAsLongAsTheOperationSays() throws Exception {
+        trio();
+        b.sql("ALTER SYSTEM SET pre_auth_delay = 2");
+        b.sql("SELECT pg_reload_conf()");
+        TestMember.await("slow logins", () -> "2s".equals(b.quietly("SHOW pre_auth_delay")));
+        assertEquals(Outcome.Kind.NOT_CONNECTED, c.run(follow(b), () -> true).kind());
+
+        Outcome patient = c.run(new Operation.Follow(Optional.of(b.asUpstream()), START), () -> true);
+
+        assertEquals("following " + b.asUpstream().name(), patient.message());
+    }
+
+    @Test
     void withoutAVerdictTheStandbyStaysDisconnected() throws Exception {
         trio();
         b.mustRun(new Operation.Stop(Operation.StopMode.FAST, false, START));

@@ -85,10 +85,10 @@ final class Following {
                 return awaitComparison(f, leader);
             }
             if (f.postgres().following().isEmpty() && f.memory().upkeep().refollowAt().isPresent()) {
-                return f.decide(Rule.AWAIT_COMPARISON, comparing(leader), Facts.CALM, new Effect.Begin(new Operation.Follow(wanted)));
+                return f.decide(Rule.AWAIT_COMPARISON, comparing(leader), Facts.CALM, beginFollow(f, leader, wanted));
             }
             return f.decide(Rule.FOLLOW, "following a different leader because the leader is now " + leader,
-                    Facts.CALM, new Effect.Begin(new Operation.Follow(wanted)));
+                    Facts.CALM, beginFollow(f, leader, wanted));
         }
         if (wanted.isPresent() && f.memory().upkeep().notStreamingSince().isPresent()) {
             boolean sourceReady = moving(f).isEmpty()
@@ -97,6 +97,15 @@ final class Following {
         }
         Optional<Decision> copy = f.postgres().connectable() ? SlotDuty.copy(f, leader) : Optional.empty();
         return copy.orElseGet(() -> upkeep(f, Rule.FOLLOWING, calmReason, pace(f)));
+    }
+
+    /**
+     * A starved leader is slow to log a standby in, and has a long lease. If it dies, its lock lasts for at least half
+     * of that, so waiting as long for its server delays no election.
+     */
+    private static Effect beginFollow(Facts f, MemberName leader, Optional<Upstream> wanted) {
+        Optional<Duration> lease = Optional.ofNullable(f.seen().peers().get(leader)).flatMap(PeerReport::leaderLease);
+        return new Effect.Begin(new Operation.Follow(wanted, lease.orElse(Duration.ZERO).dividedBy(2)));
     }
 
     /** The next comparison comes with the next tick: soon while the leader is being promoted, and at once when the store changes. */

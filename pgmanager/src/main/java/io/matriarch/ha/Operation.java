@@ -91,10 +91,19 @@ public sealed interface Operation {
     }
 
     /** Makes the running replica follow another upstream by a reload, after comparing their WAL and settling a divergence. */
-    record Follow(Optional<Upstream> upstream) implements Operation {
+    record Follow(Optional<Upstream> upstream, @Internal Duration patience) implements Operation {
 
         /** How the outcome begins when the upstream cannot send what the replica needs next; then comes its name. */
         public static final String LOG_REMOVED = "the WAL that this replica needs next has been removed from ";
+
+        /** Lets each answer in the comparison take {@code patience}, if that is longer than usual. */
+        @Internal
+        public Follow {
+        }
+
+        public Follow(Optional<Upstream> upstream) {
+            this(upstream, Duration.ZERO);
+        }
 
         @Override
         public String label() {

@@ -119,7 +119,14 @@ public final class Connections {
     }
 
     static Connection openReplication(Target target, String applicationName, Duration answer) throws SQLException {
-        Properties p = properties(target, applicationName, answer);
+        return openReplication(target, applicationName, answer, answer);
+    }
+
+    /** The same for a slow server. Its kernel accepts the connection in the usual time, unless the host is lost. */
+    static Connection openReplication(Target target, String applicationName, Duration usual, Duration answer)
+            throws SQLException {
+        Properties p = properties(target, applicationName, usual);
+        p.setProperty("socketTimeout", Long.toString(Math.max(1, answer.toSeconds())));
         p.setProperty("replication", "true");
         p.setProperty("options", SessionOptions.WRITABLE);
         p.setProperty("assumeMinServerVersion", "13");

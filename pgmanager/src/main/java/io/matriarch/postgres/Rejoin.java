@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.Timeline;
 import io.matriarch.ha.ControlData;
+import io.matriarch.ha.Operation;
 import io.matriarch.ha.RewindAdvice;
 import io.matriarch.postgres.RejoinDecision.Approach;
 import io.matriarch.postgres.RejoinDecision.Repair;
@@ -57,7 +58,7 @@ final class Rejoin {
      * @return whether the data may be started with that source; if not, it is to be started without one and compared later
      */
     boolean settle(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
-        try (UpstreamServer.Session session = upstream.session()) {
+        try (UpstreamServer.Session session = upstream.session(Duration.ZERO)) {
             boolean mayConnect = bringInto(work, upstream, source, session);
             if (parts.dataDirectory().isFreshCopy()) {
                 upstream.writeRecord();
@@ -299,7 +300,8 @@ final class Rejoin {
      * @param source the server that it is to stream from
      */
     Step compare(Work work, UpstreamServer upstream, UpstreamServer source) throws OperationFailedException {
-        try (UpstreamServer.Session session = upstream.session()) {
+        Duration patience = work.operation() instanceof Operation.Follow follow ? follow.patience() : Duration.ZERO;
+        try (UpstreamServer.Session session = upstream.session(patience)) {
             UpstreamServer.Identity other = upstream.identify();
             Step step = new RejoinDecision(LocalRejoinFacts.read(parts, upstream), upstream.isRemote())
                     .ofRunning(other, startedTowards);

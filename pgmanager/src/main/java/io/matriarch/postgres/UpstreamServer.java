@@ -48,7 +48,8 @@ public final class UpstreamServer {
     private final Upstream upstream;
     private final ServerSettings settings;
     private final PgPass pgpass;
-    private boolean sharesConnection;
+    /** How long an answer on the shared connection may take; empty outside a session. */
+    private Optional<Duration> sharedTimeout = Optional.empty();
     private Connection shared;
 
     public UpstreamServer(Upstream upstream, ServerSettings settings, PgPass pgpass) {
@@ -112,11 +113,13 @@ public final class UpstreamServer {
     /**
      * Lets consecutive questions share one connection, since a SCRAM login costs more than all of them. Only one thread
      * may use this object meanwhile.
+     *
+     * @param patience for each answer, if that is longer than usual
      */
-    Session session() {
-        sharesConnection = true;
+    Session session(Duration patience) {
+        sharedTimeout = Optional.of(patience.compareTo(QUESTION) > 0 ? patience : QUESTION);
         return () -> {
-            sharesConnection = false;
+            sharedTimeout = Optional.empty();
             disconnect();
         };
     }
@@ -138,13 +141,14 @@ public final class UpstreamServer {
     }
 
     private <T> T ask(Question<T> question) throws SQLException {
-        if (!sharesConnection) {
+        if (sharedTimeout.isEmpty()) {
             try (Connection connection = connectForReplication()) {
                 return question.ask(connection);
             }
         }
         if (shared == null) {
-            shared = connectForReplication();
+            shared = Connections.openReplication(target(authentication().replication()), "Matriarch", QUESTION,
+                    sharedTimeout.get());
         }
         try {
             return question.ask(shared);

@@ -59,6 +59,17 @@ class AgentSettingsTest {
     }
 
     @Test
+    void untilTheStoreIsReadOnlyTheLeaseKeysOfTheLastRunCount() throws Exception {
+        Path file = Files.writeString(directory.resolve("a.yml"), YAML);
+        AgentSettings settings = new AgentSettings(ConfigLoader.load(Optional.of(file), Map.of()).config(),
+                Optional.of(file), Map.of(), config -> { }, new SystemdNotices(Map.of()));
+        settings.beginWith(Map.of("leader_lease", 8, "synchronous_mode", true));
+        assertEquals(8_000, settings.settings(Map.of()).leaderLease().toMillis());
+        assertFalse(settings.settings(Map.of()).sync().isOn());
+        assertEquals(2_500, settings.settings(Map.of("ttl", 30)).leaderLease().toMillis());
+    }
+
+    @Test
     void aReloadThatHungDoesNotUndoALaterOne() throws Exception {
         Path file = Files.writeString(directory.resolve("a.yml"), YAML);
         AgentSettings settings = new AgentSettings(ConfigLoader.load(Optional.of(file), Map.of()).config(),

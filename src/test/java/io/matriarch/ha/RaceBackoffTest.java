@@ -49,6 +49,16 @@ class RaceBackoffTest {
     }
 
     @Test
+    void aHolderThatHasNotTakenALongerLeaseIsAwaitedAsBefore() {
+        idle(true);
+        former = former.starting(ago(2000)).sent(ago(1400));
+        race.settings = race.settings.with(settings -> settings.leaderLease = Duration.ofSeconds(20));
+        race.answer(B, Situation.report(PostgresRole.PRIMARY, 5000, 1, Map.of())
+                .waitingFor(0, Optional.of(Duration.ofMillis(2500))).to(ago(9000), Optional.of(ago(3000))));
+        assertWaitEnds(7500);
+    }
+
+    @Test
     void aStartingAgentIsAwaitedEvenIfItsRestApiIsSilentAtFirst() {
         idle(true);
         former = former.starting(ago(2000)).sent(ago(1400));

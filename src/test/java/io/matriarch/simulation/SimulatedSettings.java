@@ -3,6 +3,7 @@ package io.matriarch.simulation;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.Tags;
+import io.matriarch.config.LeaseKeys;
 import io.matriarch.config.SyncPlacement;
 import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.SlotSettings;
@@ -69,9 +70,18 @@ final class SimulatedSettings implements SettingsSource {
             settings.callbacks = config.get("postgresql") instanceof Map<?, ?> keys && keys.containsKey("callbacks");
             settings.failsafe = options.failsafe();
             settings.maxLeaderLease = Duration.ofMillis((long) (options.longestLease() * 1_000));
+            leaseKeys(LeaseKeys.in(config), settings);
             settings.slots = SlotSettings.of(config);
             settings.limits = options.limits().withFounders(listed);
         });
+    }
+
+    /** Without the keys, the lease and its limit are those of the seed. */
+    private static void leaseKeys(LeaseKeys keys, HaSettings.Draft settings) {
+        if (!keys.equals(LeaseKeys.NONE)) {
+            settings.leaderLease = keys.usual(settings.ttl);
+            settings.maxLeaderLease = keys.longest(settings.ttl);
+        }
     }
 
     private Map<String, Object> initial() {

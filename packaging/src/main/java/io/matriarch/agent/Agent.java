@@ -145,6 +145,7 @@ final class Agent {
         }
         systemd = new SystemdNotices(environment);
         AgentSettings settings = new AgentSettings(config, file, environment, this::reconfigure, systemd);
+        postgres.server().map(LocalPostgres::lastFollowedConfig).ifPresent(settings::beginWith);
         SecureRandom chance = new SecureRandom();
         loop = new HaLoop(new HaPorts(dcs, postgres.port(), peers, ticker, InstantSource.system(), settings,
                 () -> new LeaseId(1 + chance.nextLong(Long.MAX_VALUE - 1)), board), keeper,

@@ -6,6 +6,7 @@ import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.DynamicCheck;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.LeaseKeys;
 import io.matriarch.config.LoadedConfig;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.ha.HaSettings;
@@ -35,6 +36,8 @@ final class AgentSettings implements SettingsSource {
     /** The loop's copy, which does not change during a tick. */
     private AgentConfig config;
     private Map<String, Object> mergedWith = Map.of();
+    /** In place of the dynamic configuration until that is read. */
+    private final Map<String, Object> lastLeaseKeys = new LinkedHashMap<>();
     private HaSettings merged;
     private MemberCard card;
     private volatile Supplier<Map<String, Object>> remarks = Map::of;
@@ -74,13 +77,19 @@ final class AgentSettings implements SettingsSource {
         }
     }
 
+    /** Takes the lease from the cached configuration, because a running primary gets that long to prove its lock. */
+    void beginWith(Map<String, Object> cachedConfig) {
+        lastLeaseKeys.putAll(cachedConfig);
+        lastLeaseKeys.keySet().retainAll(List.of(LeaseKeys.LEASE, LeaseKeys.MOST));
+    }
+
     @Override
     public HaSettings settings(Map<String, Object> dynamicConfig) {
         if (merged == null || !dynamicConfig.equals(mergedWith)) {
             mergedWith = dynamicConfig;
             NotYet.inDynamic(dynamicConfig, config.raft().isPresent()).forEach(LOG::warn);
             DynamicCheck.remarks(dynamicConfig).forEach(remark -> LOG.warn("The dynamic configuration: {}", remark));
-            merged = SettingsMerge.of(config, dynamicConfig);
+            merged = SettingsMerge.of(config, dynamicConfig.isEmpty() ? lastLeaseKeys : dynamicConfig);
             card = null;
         }
         return merged;

@@ -5,6 +5,7 @@ import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.config.AgentConfig;
+import io.matriarch.config.DynamicNumber;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.dcs.LeaseRenewals;
@@ -167,7 +168,9 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
             Optional<LeaderLock> lock = find(partners).filter(l -> l.holder().value().equals(config.name())
                     && l.epoch().value() == primary.epoch());
             if (lock.isPresent() && admitted.await(START.toMillis(), TimeUnit.MILLISECONDS) && lead(partners)) {
-                renew(lock.get(), raft.leaderLease());
+                // Reading the dynamic configuration would delay this. The keeper covers what the guard relies on, so a
+                // longer lease is not shortened before the loop moves the lock to it.
+                renew(lock.get(), raft.leaseKeys().usual(Duration.ofSeconds(DynamicNumber.TTL.least())));
             }
         } catch (TlsException e) {
             LOG.warn("the leader lock cannot be kept through the partners: {}", e.getMessage());

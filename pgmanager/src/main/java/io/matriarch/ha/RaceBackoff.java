@@ -88,6 +88,12 @@ final class RaceBackoff {
         return new Effect[] {new Effect.AskPeers(Set.of(former), Set.of(), Facts.SOON, true)};
     }
 
+    /** The former primary may not have the lease of these settings: its file differs, or its agent is older. */
+    private Duration formerLease() {
+        Duration own = f.settings().leaderLease();
+        return min(own, Optional.ofNullable(f.seen().peers().get(former)).flatMap(PeerReport::leaderLease).orElse(own));
+    }
+
     private Tick endOfWaitForAgent() {
         boolean alive = probes.wasAliveSince(outage);
         boolean crashed = probes.wasDownSince(alive ? unlocked.plus(f.longestLife().negated()) : outage);
@@ -96,7 +102,7 @@ final class RaceBackoff {
         if (!primaryRuns) {
             return unlocked;
         }
-        Duration lease = f.settings().leaderLease();
+        Duration lease = formerLease();
         Tick guardActs = unlocked.plus(f.longestLife().minus(lease));
         if (crashed && alive) {
             return guardActs;

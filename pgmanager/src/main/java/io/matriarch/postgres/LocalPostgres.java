@@ -10,6 +10,7 @@ import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.config.BootstrapConfig;
 import io.matriarch.config.HbaRules;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.SlotSections;
 import io.matriarch.ha.ArchiveAdvice;
@@ -377,6 +378,12 @@ public final class LocalPostgres implements Postgres {
     /** Whether a server of the data directory runs, in whatever state. */
     public boolean isRunning() {
         return core.server.postmaster().isPresent();
+    }
+
+    /** Returns the dynamic configuration that this data last ran under; empty if it is unknown. */
+    @Internal
+    public Map<String, Object> lastFollowedConfig() {
+        return core.cache.document();
     }
 
     /** Whether the running server is unguarded, and its last agent, ours or Patroni's, exited during a pause. */

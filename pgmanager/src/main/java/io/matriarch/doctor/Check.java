@@ -202,7 +202,7 @@ public enum Check {
     SLOTS_LOGICAL,
     /**
      * Warning: The agent would report a problem in its file at startup, the dynamic configuration has ignored
-     * settings, or PostgreSQL rejects a parameter.
+     * settings, or PostgreSQL rejects a parameter. The lease keys are ignored with an external etcd, and before 0.5.0.
      */
     CONFIG_IGNORED,
     /**

@@ -1,6 +1,7 @@
 package io.matriarch.doctor;
 
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.LeaseKeys;
 import io.matriarch.ha.Stalls;
 import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
@@ -14,7 +15,7 @@ final class HostChecks {
     /** Below it huge pages gain little. */
     private static final long LARGE = 8 * Words.GIB;
     private static final Pattern DEBIAN = Pattern.compile("postgresql@([^-]+)-(.+)(?<!\\.service)");
-    private static final Duration LONGEST_LEASE = Duration.ofSeconds(10);
+    private static final Duration NO_LIMIT = Duration.ofDays(1);
     private static final long BLOCK = 8 * Words.KIB;
     private static final String MORE_CPU = "Reduce the load, or raise the pod's CPU request and limit";
 
@@ -37,11 +38,11 @@ final class HostChecks {
             }
             service(name, host, found);
             if (host.starved()) {
-                starvation(name, host, found);
+                starvation(cluster, name, host, found);
             } else if (host.slowNetwork()) {
-                network(name, host, found);
+                network(cluster, name, host, found);
             } else {
-                stalls(name, host, found);
+                stalls(cluster, name, host, found);
             }
             server(cluster, name).ifPresent(server -> memory(name, host, server, found));
         });
@@ -71,15 +72,15 @@ final class HostChecks {
         return cluster.members().get(name).server().filter(ServerFacts::answers);
     }
 
-    private static void starvation(MemberName name, HostFacts host, Findings found) {
+    private static void starvation(ClusterFacts cluster, MemberName name, HostFacts host, Findings found) {
         String starved = "The agent is starved of CPU. While this member leads, a failover takes at least "
                 + Words.time(Duration.ofMillis(host.lease()));
         String relieve = "Reduce the load, or give the node more CPU";
         if (host.worstStall() > host.lease()) {
             found.add(Check.CPU_STARVED, Severity.WARNING, name,
                     starved + "; the leader lease is limited to that, which risks needless failovers.",
-                    Remedy.of(relieve + "; or set raft.max_leader_lease: " + host.worstStall()
-                            + "ms, and restart the agent").inPod(Chore.CHANGE_VALUES, MORE_CPU));
+                    LeaseSettings.lengthen(cluster, host, relieve, LeaseKeys.MOST, Duration.ofMillis(host.worstStall()))
+                            .inPod(Chore.CHANGE_VALUES, MORE_CPU));
             return;
         }
         String usual = " instead of " + Words.time(Duration.ofMillis(host.usualLease()));
@@ -88,17 +89,15 @@ final class HostChecks {
                 Remedy.of(relieve).inPod(Chore.CHANGE_VALUES, MORE_CPU));
     }
 
-    private static void network(MemberName name, HostFacts host, Findings found) {
+    private static void network(ClusterFacts cluster, MemberName name, HostFacts host, Findings found) {
         Duration gap = Duration.ofMillis(host.worstStall());
         Duration lease = Duration.ofMillis(host.lease());
-        Duration needed = Stalls.lease(gap, lease, gap.compareTo(LONGEST_LEASE) > 0 ? gap : LONGEST_LEASE);
+        Duration needed = Stalls.lease(gap, lease, NO_LIMIT);
         String delays = "The network or the store can delay the renewal of the leader lock by " + Words.time(gap);
         if (needed.compareTo(lease) > 0) {
             found.add(Check.STALL_LEASE, Severity.WARNING, name, delays + ", but the leader lease is limited to "
                     + Words.time(lease) + ", which risks needless failovers.",
-                    Remedy.of("Set raft.max_leader_lease: " + needed.toMillis()
-                            + "ms on every member, and restart the agents")
-                            .inPod(Chore.ON_NODE, "Look for the slow network or disk"));
+                    LeaseSettings.lengthen(cluster, host, "Look for the slow network or disk", LeaseKeys.MOST, needed));
         } else if (host.lease() > host.usualLease()) {
             found.add(Check.STALL_LEASE, Severity.HINT, name, delays + ", so a failover begins after "
                     + Words.time(lease) + " instead of " + Words.time(Duration.ofMillis(host.usualLease())) + ".",
@@ -107,17 +106,20 @@ final class HostChecks {
     }
 
     /** The lease grows with the stalls, up to a limit: only beyond that the lock is lost to them. */
-    private static void stalls(MemberName name, HostFacts host, Findings found) {
+    private static void stalls(ClusterFacts cluster, MemberName name, HostFacts host, Findings found) {
         boolean outlasted = host.worstStall() < host.lease();
         if (host.lease() == 0 || (outlasted && host.lease() <= host.usualLease())) {
             return;
         }
+        Duration needed = Stalls.lease(Duration.ofMillis(host.worstStall()), Duration.ZERO, NO_LIMIT);
         found.add(Check.STALL_LEASE, outlasted ? Severity.HINT : Severity.WARNING, name,
                 "This machine stalled, and delayed the renewal of the leader lock by up to "
                 + Words.time(Duration.ofMillis(host.worstStall())) + (outlasted ? ", so a failover begins after "
                 + Words.time(Duration.ofMillis(host.lease())) + " instead of "
                 + Words.time(Duration.ofMillis(host.usualLease())) : ", while the leader lease is " + Words.time(Duration.ofMillis(host.lease()))) + ".",
-                "Check for VM snapshots, CPU steal time (st in vmstat 1) and swapping");
+                LeaseSettings.lengthen(cluster, host,
+                        "Check for VM snapshots, CPU steal time (st in vmstat 1) and swapping", LeaseKeys.LEASE,
+                        needed));
     }
 
     private static void memory(MemberName name, HostFacts host, ServerFacts server, Findings found) {

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.config.Internal;
 import java.util.List;
 
 /**
@@ -17,10 +18,24 @@ import java.util.List;
  * @param kernelLogOpen   whether the service can read the kernel's log, because systemd is too old to prevent it
  * @param slowNetwork     whether {@code worstStall} comes from the network or the store instead of this machine
  * @param starved         whether {@code worstStall} is the lease that the agent needs because it lacks CPU
+ * @param leaseSource     what decides on the lease: a value of {@link LeaseSource}
  */
 public record HostFacts(long memory, long hugePages, List<String> rivals, boolean removesIpc, boolean restarted, long worstStall,
                         long lease, long usualLease, boolean realTimeRefused, boolean kernelLogOpen,
-                        boolean slowNetwork, boolean starved) {
+                        boolean slowNetwork, boolean starved, @Internal String leaseSource) {
+
+    @Internal
+    public HostFacts {
+        rivals = List.copyOf(rivals);
+    }
+
+    /** Describes the machine of an agent before 0.5.0. */
+    public HostFacts(long memory, long hugePages, List<String> rivals, boolean removesIpc, boolean restarted,
+                     long worstStall, long lease, long usualLease, boolean realTimeRefused, boolean kernelLogOpen,
+                     boolean slowNetwork, boolean starved) {
+        this(memory, hugePages, rivals, removesIpc, restarted, worstStall, lease, usualLease, realTimeRefused,
+                kernelLogOpen, slowNetwork, starved, LeaseSource.OLDER_AGENT);
+    }
 
     /** Describes a machine with enough CPU. */
     public HostFacts(long memory, long hugePages, List<String> rivals, boolean removesIpc, boolean restarted,

@@ -18,6 +18,7 @@ final class SettingsChecks {
 
     static void look(ClusterFacts cluster, Findings found) {
         timings(cluster.dynamic(), found);
+        LeaseSettings.look(cluster, found);
         Map<String, Object> rest = withSufficientTtl(cluster.dynamic());
         if (BackupSettings.of(rest).isEmpty()) {
             rest.remove(BackupSettings.KEY); // an invalid section has a check of its own

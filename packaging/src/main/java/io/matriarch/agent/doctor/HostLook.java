@@ -2,6 +2,7 @@ package io.matriarch.agent.doctor;
 
 import io.matriarch.config.AgentConfig;
 import io.matriarch.doctor.HostFacts;
+import io.matriarch.doctor.LeaseSource;
 import io.matriarch.loop.LeaseFit;
 import io.matriarch.loop.NodeStatus;
 import io.matriarch.platform.SystemFiles;
@@ -50,7 +51,7 @@ final class HostLook {
                 lease.map(LeaseFit.Fitted::lease).map(Duration::toMillis).orElse(0L), lease.map(LeaseFit.Fitted::usual).map(Duration::toMillis)
                 .orElse(0L), service && systemd.refusesRealTime(), service && systemd.exposesKernelLog(),
                 lease.flatMap(LeaseFit.Fitted::worst).filter(stall -> stall.cause().isNetwork()).isPresent(),
-                lease.filter(LeaseFit.Fitted::isStarved).isPresent());
+                lease.filter(LeaseFit.Fitted::isStarved).isPresent(), LeaseSource.of(config));
     }
 
     /** Of the machine, or of the container. */

@@ -77,6 +77,26 @@ class AftercareTest {
     }
 
     @Test
+    void thePlanSaysThatTheToleratedStallFallsAndHowToKeepIt() throws Exception {
+        String embedded = DEBIAN.replace("etcd: {host: 'store:2379'}", "raft: {partner_addrs: ['a:2380']}");
+        world.config.put("ttl", 40);
+        assertInOrder(toleratedStall(embedded), "NOTICE", "falls from ttl (40 s) to the leader lease (2.5 s)",
+                "tolerance, run before the migration: patronictl edit-config -s leader_lease=40]");
+        world.config.put("max_leader_lease", 10);
+        assertInOrder(toleratedStall(embedded), "-s leader_lease=40 -s max_leader_lease=null");
+        world.config.remove("max_leader_lease");
+        world.config.put("leader_lease", 40);
+        assertInOrder(toleratedStall(embedded), "OK", "stays at ttl (40 s)");
+        assertInOrder(toleratedStall(embedded.replace("raft: {", "raft: {leader_lease: 5, ")), "(5.0 s)",
+                "remove raft.leader_lease");
+    }
+
+    private String toleratedStall(String file) throws ConfigException {
+        return world.migration().plan(aftercare(file)::checks).stream()
+                .filter(check -> check.subject().equals("tolerated stall")).map(Check::toString).findFirst().orElse("");
+    }
+
+    @Test
     void aRunEndsWithEveryStepUpToTheRemoval() throws Exception {
         world.run();
         assertInOrder(leftToDo(DEBIAN + CLONE), "delete the section postgresql.pg_clonecluster", "\\password postgres",

@@ -53,6 +53,7 @@ public record Aftercare(AgentConfig member, Logins logins) {
     /** Returns the plan's checks. None is bad: the cluster works as it did under Patroni. */
     public List<Check> checks(ClusterView view) {
         List<Check> all = new ArrayList<>();
+        all.add(ToleratedStall.check(member, view));
         String subject = "Patroni's package";
         for (Use use : uses(view)) {
             all.add(Check.notice(subject, "stays necessary, because " + use.key() + " runs " + use.program()

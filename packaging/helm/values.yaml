@@ -14,6 +14,10 @@ members: 3
 synchronousMode: quorum
 # Commits wait even if no standby is available.
 synchronousModeStrict: false
+# How long a primary may be silent before a failover, such as 10 or 1500ms. If it is empty, 2.5 seconds.
+leaderLease: ''
+# The limit to which that grows under overload or after stalls. If it is empty, ttl.
+maxLeaderLease: ''
 
 postgresql:
   # Each upgrade replaces all parameters in the dynamic configuration, and restarts PostgreSQL if necessary.

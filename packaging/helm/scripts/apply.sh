@@ -12,6 +12,7 @@ until [[ $(ctl show-config 2>/dev/null) == *synchronous_mode* ]]; do sleep 2; do
 caution=()
 if [ "$ALLOW_OUTAGE" = false ]; then caution=(--refuse-hazards); fi
 retry 60 ctl edit-config --force "${caution[@]}" -s "synchronous_mode=$MODE" -s "synchronous_mode_strict=$STRICT" \
+    -s "leader_lease=$LEASE" -s "max_leader_lease=$MAX_LEASE" \
     -s "postgresql.parameters=$PARAMETERS" -s "postgresql.pg_hba=$HBA" -s "backup=$BACKUP" \
     || die "edit-config failed; see above. Only a predicted failure can be overruled, with allowOutage=true."
 

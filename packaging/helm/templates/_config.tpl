@@ -94,6 +94,12 @@ options: {{ toJson . }}
 {{- define "matriarch.dynamic" -}}
 synchronous_mode: {{ .Values.synchronousMode | quote }}
 synchronous_mode_strict: {{ .Values.synchronousModeStrict }}
+{{- with .Values.leaderLease }}
+leader_lease: {{ toJson . }}
+{{- end }}
+{{- with .Values.maxLeaderLease }}
+max_leader_lease: {{ toJson . }}
+{{- end }}
 postgresql:
   parameters: {{ toJson .Values.postgresql.parameters }}
   pg_hba:

@@ -34,6 +34,7 @@ spec:
   "variables" (dict "REVISION" (include "matriarch.revision" .) "ALLOW_OUTAGE" .Values.allowOutage
     "APP_USER" .Values.app.user "APP_DATABASE" .Values.app.database
     "MODE" (toJson $dynamic.synchronous_mode) "STRICT" $dynamic.synchronous_mode_strict
+    "LEASE" (toJson $dynamic.leader_lease) "MAX_LEASE" (toJson $dynamic.max_leader_lease)
     "PARAMETERS" (toJson $dynamic.postgresql.parameters) "HBA" (toJson $dynamic.postgresql.pg_hba)
     "BACKUP" (toJson $dynamic.backup))) }}
 ---

@@ -124,16 +124,18 @@ ansible_settings() {
 matriarch_clients: [10.0.0.10, 10.1.0.0/24]
 matriarch_parameters: {log_lock_waits: on}
 matriarch_synchronous_mode: quorum
+matriarch_leader_lease: 10
 matriarch_backup: /mnt/backup/second
 VARIABLES
     before=$(ansible_state)
     ansible_play "$work/next.deb" "$other -e matriarch_manage_settings=false"
-    check 'each difference is a warning' [ "$(grep -c 'WARNING.: Not applied' "$work/proxy/play")" = 6 ]
+    check 'each difference is a warning' [ "$(grep -c 'WARNING.: Not applied' "$work/proxy/play")" = 7 ]
     ansible_play "$work/next.deb" "$other --check"
     check '--check --diff shows the change' grep '^+.*10\.1\.0\.0/24' "$work/proxy/play"
     check 'neither run changes anything' [ "$(ansible_state)" = "$before" ]
     ansible_play "$work/next.deb" "$other"
     check 'the mode is applied' soon says Quorum on node1 'matriarch list'
+    check 'so is the lease' on node1 'matriarch show-config | grep "^leader_lease: .\?10"'
     check 'the former client is gone' on node1 'matriarch show-config >config && ! grep -F 10.0.0.0/24 config'
     check 'backups go to the new repository' soon on node1 'ls -d /mnt/backup/second/backup/main/*F'
     ansible_play "$work/next.deb" '-e matriarch_synchronous_mode=off'

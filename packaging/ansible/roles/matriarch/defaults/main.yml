@@ -39,6 +39,10 @@ matriarch_cluster_dir: /root/matriarch-cluster
 matriarch_manage_settings: false
 # off, on or quorum. If it is empty, the mode is left as it is: off in a new cluster.
 matriarch_synchronous_mode: ""
+# How long a primary may be silent before a failover, such as 10 or 1500ms, and the limit to which that grows.
+# If one is empty, its key is left as it is: 2.5 seconds and ttl in a new cluster.
+matriarch_leader_lease: ""
+matriarch_max_leader_lease: ""
 # PostgreSQL's parameters for all members, such as {work_mem: 8MB}. The role restarts no server.
 matriarch_parameters: {}
 # Networks and hosts that may connect to PostgreSQL, including HAProxy's.

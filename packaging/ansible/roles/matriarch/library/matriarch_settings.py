@@ -11,6 +11,7 @@ from ansible.module_utils.basic import AnsibleModule
 # Lists what the role has added, and may therefore remove. It is stored with the change, and outlives any host.
 OWNED = 'added_by_ansible'
 CLIENT_LINE = 'hostssl all all %s scram-sha-256'
+LEASE_KEYS = ['leader_lease', 'max_leader_lease']
 S3 = re.compile(r's3://([\w.-]+(?::\d{1,5})?)/([\w.-]+)(/.*)?')
 
 
@@ -122,6 +123,12 @@ class Change:
             self.put(('synchronous_mode',), {'on': True, 'off': False}.get(wanted, wanted))
             self.differences.append('synchronous_mode is %s, not %s' % (present, wanted))
 
+    def lease(self, key, wanted):
+        present = self.get(key)
+        if wanted and wanted != str(present):
+            self.put((key,), wanted)
+            self.differences.append('%s is %s, not %s' % (key, 'unset' if present is None else present, wanted))
+
     def backup(self, location, region, credentials, setup_words):
         present = self.get('backup', 'repository') or {}
         if not location:
@@ -169,6 +176,8 @@ def reconcile(module):
     change.clients(lines, given['created'], setup_words)
     change.parameters(given['parameters'])
     change.synchronous_mode(given['synchronous_mode'])
+    for key in LEASE_KEYS:
+        change.lease(key, given[key])
     change.backup(given['backup'], given['s3_region'], credentials, setup_words)
     for remark in change.remarks:
         module.warn(remark)
@@ -190,12 +199,12 @@ def main():
     module = AnsibleModule(supports_check_mode=True, argument_spec=dict(
         manage=dict(type='bool'), created=dict(type='bool'), clients=dict(type='list', elements='str'),
         parameters=dict(type='dict'), synchronous_mode=dict(), backup=dict(), s3_region=dict(),
-        setup_options=dict(type='list', elements='str')))
+        leader_lease=dict(), max_leader_lease=dict(), setup_options=dict(type='list', elements='str')))
     try:
         module.exit_json(**reconcile(module))
     except Refusal as refusal:
-        lacks_parameters = module.params['created'] and module.params['parameters']
-        if module.params['manage'] or lacks_parameters:
+        lacks_settings = module.params['created'] and any(module.params[key] for key in ['parameters'] + LEASE_KEYS)
+        if module.params['manage'] or lacks_settings:
             advice = '' if module.params['manage'] else '\nCorrect it, and run once with matriarch_manage_settings=true'
             module.fail_json(msg=str(refusal) + advice)
         module.warn('It is unknown whether the cluster matches the variables: %s' % refusal)

@@ -5,6 +5,8 @@
     clients: "{{ matriarch_clients }}"
     parameters: "{{ matriarch_slot_limit | combine(matriarch_parameters) }}"
     synchronous_mode: "{{ matriarch_mode }}"
+    leader_lease: "{{ matriarch_leader_lease | string }}"
+    max_leader_lease: "{{ matriarch_max_leader_lease | string }}"
     backup: "{{ matriarch_backup }}"
     s3_region: "{{ matriarch_s3_region }}"
     setup_options: "{{ matriarch_setup_options }}"

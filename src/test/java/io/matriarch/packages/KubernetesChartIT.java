@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,12 @@ class KubernetesChartIT {
             }
             return found;
         }
+
+        /** Returns the value of a hook's variable, as it is written between its quotes. */
+        String variable(String name) {
+            return Pattern.compile("\\{name: " + name + ", value: \"(.*)\"}").matcher(text).results()
+                    .map(found -> found.group(1)).findFirst().orElseThrow();
+        }
     }
 
     @ParameterizedTest
@@ -54,11 +61,24 @@ class KubernetesChartIT {
         "synchronousMode=always, synchronousMode", "app.user=postgres, user", "storage.size=ten, size",
         "postgresql.parameters.port=1, port", "backup.options.repo1-s3-key-secret=x, repo1-s3-key-secret",
         "backup.s3.bucket=b, backup.s3.endpoint is missing", "cloneFrom.scope=db, cloneFrom.s3.endpoint is missing",
+        "leaderLease=0, leaderLease", "leaderLease=ttl, leaderLease", "maxLeaderLease=soon, maxLeaderLease",
         "'members=1,synchronousModeStrict=true', could never commit"})
     void refusesAWrongValue(String values, String reason) throws Exception {
         Rendered rendered = render(OWN_SECRETS + "," + values);
         assertNotEquals(0, rendered.status());
         assertTrue(rendered.text().contains(reason), rendered.text());
+    }
+
+    @Test
+    void theLeaseReachesANewClusterAndARunningOneAndReplacesNoPod() throws Exception {
+        Rendered usual = render(OWN_SECRETS);
+        Rendered chosen = render(OWN_SECRETS + ",leaderLease=8,maxLeaderLease=12s");
+        String bootstrap = (String) chosen.data("ConfigMap").get("db-matriarch").get("bootstrap.yml");
+        assertTrue(bootstrap.contains(" leader_lease: 8\n") && bootstrap.contains("max_leader_lease: 12s"), bootstrap);
+        assertFalse(usual.data("ConfigMap").toString().contains("leader_lease"));
+        assertEquals(List.of("8", "\\\"12s\\\""), List.of(chosen.variable("LEASE"), chosen.variable("MAX_LEASE")));
+        assertEquals(List.of("null", "null"), List.of(usual.variable("LEASE"), usual.variable("MAX_LEASE")));
+        assertEquals(usual.variable("REVISION"), chosen.variable("REVISION"));
     }
 
     @Test

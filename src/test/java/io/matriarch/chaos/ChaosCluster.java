@@ -3,6 +3,7 @@ package io.matriarch.chaos;
 import io.matriarch.harness.CheapLogins;
 import io.matriarch.harness.LongLease;
 import io.matriarch.tls.TlsException;
+import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.NamespaceNetwork;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.tools.drill.Shell;
@@ -227,6 +228,22 @@ final class ChaosCluster implements AutoCloseable {
         String result = Processes.run(commandLine(node, words));
         timeline.note("  " + List.of(words) + " on " + node.name() + ": exit code " + result);
         return result;
+    }
+
+    /** Returns once one of these nodes leads the Raft group, and the cluster has settled. */
+    void placeRaftLeader(List<Node> allowed) {
+        Node target = allowed.get(0);
+        boolean placed = Await.until(() -> {
+            if (allowed.stream().noneMatch(Node::leadsRaft)) {
+                timeline.note(InProcess.attempt(target.member().plan().configFile(),
+                        "raft", "transfer-leader", target.host() + ":" + ChaosPlan.RAFT_PORT).output());
+            }
+            Await.pause(Outage.SETTLING_MILLIS);
+            return allowed.stream().anyMatch(Node::leadsRaft);
+        }, Inspection.TIMEOUT);
+        if (!placed) {
+            throw new IllegalStateException("the Raft leader did not move; " + troubles());
+        }
     }
 
     Interruptions interruptions() {

@@ -69,6 +69,11 @@ final class Node {
         return member.rest();
     }
 
+    boolean leadsRaft() {
+        return rest().get("/metrics").text().lines()
+                .anyMatch(line -> line.matches("matriarch_raft_role.*role=\"leader\".* 1(\\.0)?"));
+    }
+
     Path postgresLog() {
         return Path.of(member.plan().dataDir() + "-postgres.log");
     }

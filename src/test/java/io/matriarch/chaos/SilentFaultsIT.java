@@ -11,7 +11,6 @@ import io.matriarch.ha.Rule;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
-import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.users.Await;
 import java.io.IOException;
@@ -165,7 +164,7 @@ class SilentFaultsIT {
 
     private void losePrimary(boolean leadsRaft) {
         Node primary = primary();
-        placeRaftLeader(leadsRaft ? List.of(primary) : cluster.others(primary));
+        cluster.placeRaftLeader(leadsRaft ? List.of(primary) : cluster.others(primary));
         Outage outage = new Outage(cluster);
         primary.keepDown();
         primary.powerOff();
@@ -193,7 +192,7 @@ class SilentFaultsIT {
     }
 
     private void powerOffStandby(Node standby, String fault, boolean commitsNeedIt) {
-        placeRaftLeader(List.of(third(standby)));
+        cluster.placeRaftLeader(List.of(third(standby)));
         Outage outage = new Outage(cluster);
         standby.keepDown();
         standby.powerOff();
@@ -207,7 +206,7 @@ class SilentFaultsIT {
 
     private void loseAgent(String state, String signal) {
         Node primary = primary();
-        placeRaftLeader(cluster.others(primary));
+        cluster.placeRaftLeader(cluster.others(primary));
         Outage outage = new Outage(cluster);
         primary.keepDown();
         primary.endAgent(signal);
@@ -218,7 +217,7 @@ class SilentFaultsIT {
 
     private void crashAgent() {
         Node primary = primary();
-        placeRaftLeader(cluster.others(primary));
+        cluster.placeRaftLeader(cluster.others(primary));
         Outage outage = new Outage(cluster);
         primary.endAgent("KILL");
         long killed = System.nanoTime();
@@ -304,23 +303,6 @@ class SilentFaultsIT {
             }
         }
         return standbys;
-    }
-
-    private void placeRaftLeader(List<Node> allowed) {
-        Node target = allowed.get(0);
-        await(() -> {
-            if (allowed.stream().noneMatch(SilentFaultsIT::leadsRaft)) {
-                cluster.timeline().note(InProcess.attempt(target.member().plan().configFile(),
-                        "raft", "transfer-leader", target.host() + ":" + ChaosPlan.RAFT_PORT).output());
-            }
-            Await.pause(Outage.SETTLING_MILLIS);
-            return allowed.stream().anyMatch(SilentFaultsIT::leadsRaft);
-        });
-    }
-
-    private static boolean leadsRaft(Node node) {
-        return node.rest().get("/metrics").text().lines()
-                .anyMatch(line -> line.matches("matriarch_raft_role.*role=\"leader\".* 1(\\.0)?"));
     }
 
     private void await(BooleanSupplier condition) {

@@ -102,7 +102,7 @@ class ReleasedClassesTest {
         for (ClassListing listing : ClassListing.of(released.keySet())) {
             String type = listing.type().getName();
             listing.members().forEach((declaration, member) -> {
-                boolean isReleased = released.get(type).contains(declaration);
+                boolean isReleased = released.get(type).contains(signature(declaration));
                 boolean isMarked = ClassListing.isMarked((AnnotatedElement) member);
                 if (isReleased && isMarked) {
                     faults.add(type + " has released '" + declaration + "': remove @Internal from it");
@@ -168,6 +168,11 @@ class ReleasedClassesTest {
         return listing.toString();
     }
 
+    /** No caller depends on whether a method is synchronized. */
+    private static String signature(String declaration) {
+        return declaration.strip().replace(" synchronized ", " ");
+    }
+
     static Map<String, Set<String>> members(String listing) {
         Map<String, Set<String>> types = new TreeMap<>();
         Set<String> members = new TreeSet<>();
@@ -179,7 +184,7 @@ class ReleasedClassesTest {
                     types.put(type.group(1), members);
                 }
             } else if (line.startsWith("  ")) {
-                members.add(line.strip());
+                members.add(signature(line));
             }
         }
         return types;

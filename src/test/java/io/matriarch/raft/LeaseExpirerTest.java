@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** When the end of a lease is proposed; time is moved by hand. */
@@ -23,8 +24,8 @@ class LeaseExpirerTest {
     private LeaseExpirer expirer = expirer(Duration.ofDays(1));
 
     private LeaseExpirer expirer(Duration maxLeaderLease) {
-        return new LeaseExpirer(leases, () -> leading, () -> majority, proposed::add, () -> now, () -> stretch,
-                maxLeaderLease);
+        return new LeaseExpirer(leases, new LeaseExpirer.Group(() -> leading, () -> majority, proposed::add,
+                (peer, pause) -> CompletableFuture.completedFuture(true)), () -> now, () -> stretch, maxLeaderLease);
     }
 
     @Test

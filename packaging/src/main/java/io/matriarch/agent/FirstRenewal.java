@@ -252,6 +252,19 @@ final class FirstRenewal implements LeaseRenewals, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life, Duration counted,
+                                                    Duration limit, Duration timeout) {
+        LeaseRenewals way = target;
+        return way == null ? notYet() : way.renewLock(lease, flushed, life, counted, limit, timeout);
+    }
+
+    @Override
+    public boolean detectsSilence() {
+        LeaseRenewals way = target;
+        return way != null && way.detectsSilence();
+    }
+
+    @Override
     public CompletableFuture<WriteResult> renewSession(LeaseId session, Duration ttl, Duration timeout) {
         LeaseRenewals way = target;
         return way == null ? notYet() : way.renewSession(session, ttl, timeout);

@@ -45,6 +45,7 @@ final class EmbeddedStore implements ReplicatedStore {
     private final PeerTimers timers;
     private final GroupIdentity identity;
     private volatile BooleanSupplier majority = () -> false;
+    private volatile java.util.function.Supplier<Optional<UUID>> probedPeer = Optional::empty;
     private volatile BooleanSupplier out = () -> false;
     private volatile java.util.function.Supplier<Duration> age = () -> Age.UNKNOWN;
 
@@ -212,6 +213,15 @@ final class EmbeddedStore implements ReplicatedStore {
     @Override
     public boolean reachesMajority() {
         return majority.getAsBoolean();
+    }
+
+    void probedPeerFrom(java.util.function.Supplier<Optional<UUID>> source) {
+        this.probedPeer = source;
+    }
+
+    @Override
+    public Optional<UUID> probedPeer() {
+        return probedPeer.get();
     }
 
     @Override

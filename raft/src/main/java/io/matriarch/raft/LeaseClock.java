@@ -1,11 +1,15 @@
 package io.matriarch.raft;
 
+import io.matriarch.dcs.LocalState.Renewal;
 import io.matriarch.store.LeaseState;
+import io.matriarch.store.LeaseTerms;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -18,10 +22,20 @@ import java.util.concurrent.TimeUnit;
 final class LeaseClock {
 
     /** A lease that ran out, and the renewals seen until then. */
-    record Due(long id, long sequence, long ranOutAt, long ttlNanos) {
+    record Due(long id, long sequence, long ranOutAt, long ttlNanos, Optional<LeaseTerms> terms) {
     }
 
-    private record Noted(long ttlNanos, long sequence, long at) {
+    /**
+     * A lease whose last renewal has told on what the holder counts.
+     *
+     * @param until        the end of the counted time
+     * @param hasExtraLife whether the lease runs beyond that
+     */
+    record Counted(long id, long sequence, LeaseTerms terms, long until, boolean hasExtraLife) {
+    }
+
+    /** @param countedUntil the latest end of a counted time, which no later renewal takes back */
+    private record Noted(long ttlNanos, long sequence, long at, Optional<LeaseTerms> terms, long countedUntil) {
 
         long left(long now) {
             return ttlNanos - (now - at);
@@ -31,11 +45,18 @@ final class LeaseClock {
     private final Map<Long, Noted> leases = new HashMap<>();
 
     /** A lease was granted or renewed; one that is known with the same sequence keeps its time. */
-    synchronized void note(LeaseState lease, long now) {
+    void note(LeaseState lease, long now) {
+        note(lease, Optional.empty(), now);
+    }
+
+    /** The same for a renewal, which may have terms. */
+    synchronized void note(LeaseState lease, Optional<LeaseTerms> terms, long now) {
         Noted known = leases.get(lease.id());
-        long ttl = TimeUnit.MILLISECONDS.toNanos(lease.ttlMillis());
         if (known == null || known.sequence != lease.sequence()) {
-            leases.put(lease.id(), new Noted(ttl, lease.sequence(), now));
+            long told = TimeUnit.MILLISECONDS.toNanos(terms.map(LeaseTerms::countedMillis).orElse(0L));
+            long counted = known == null ? told : Math.max(told, known.countedUntil - now);
+            long ttl = Math.max(TimeUnit.MILLISECONDS.toNanos(lease.ttlMillis()), counted);
+            leases.put(lease.id(), new Noted(ttl, lease.sequence(), now, terms, now + counted));
         }
     }
 
@@ -57,10 +78,24 @@ final class LeaseClock {
         List<Due> due = new ArrayList<>();
         leases.forEach((id, noted) -> {
             if (noted.left(now) <= 0) {
-                due.add(new Due(id, noted.sequence, noted.at + noted.ttlNanos, noted.ttlNanos));
+                due.add(new Due(id, noted.sequence, noted.at + noted.ttlNanos, noted.ttlNanos, noted.terms));
             }
         });
         return due;
+    }
+
+    /** Returns the leases that may end before they run out, because their holders count on less. */
+    synchronized List<Counted> counted() {
+        List<Counted> counted = new ArrayList<>();
+        leases.forEach((id, noted) -> noted.terms.ifPresent(terms -> counted.add(
+                new Counted(id, noted.sequence, terms, noted.countedUntil, noted.left(noted.countedUntil) > 0))));
+        return counted;
+    }
+
+    /** Returns how long ago a lease was renewed, and after which time it ends if its holder's machine is lost. */
+    synchronized Optional<Renewal> renewal(long id, long now) {
+        return Optional.ofNullable(leases.get(id)).map(noted -> new Renewal(Duration.ofNanos(now - noted.at),
+                Duration.ofNanos(noted.terms.isPresent() ? noted.countedUntil - noted.at : noted.ttlNanos)));
     }
 
     /** Time until a lease is due, not below zero; empty when it is not known. */

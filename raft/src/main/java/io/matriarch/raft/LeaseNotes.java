@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.store.Command;
+import io.matriarch.store.LeaseTerms;
 import io.matriarch.store.Op;
 import io.matriarch.store.Store;
 import java.util.List;
@@ -31,7 +32,7 @@ final class LeaseNotes {
     void observe(Command applied, OptionalLong came, AppliedState state) {
         Command command = Command.bare(applied);
         if (command instanceof Command.LeaseRenew renew) {
-            state.read(s -> s.lease(renew.id())).ifPresent(l -> clock.note(l,
+            state.read(s -> s.lease(renew.id())).ifPresent(l -> clock.note(l, LeaseTerms.of(renew),
                     came.orElseGet(nanoTime)));
         } else if (touchesLeases(command)) {
             clock.reconcile(state.read(s -> List.copyOf(s.leases())), nanoTime.getAsLong());

@@ -21,6 +21,7 @@ final class PeerCalls implements PeerEndpoint.Calls {
     private final Administration administration;
     private final Lookout lookout;
     private final Route route;
+    private final Silence silence;
     private final EmbeddedStore store;
     private final WatchHub watches;
     private final Executor executor;
@@ -28,7 +29,7 @@ final class PeerCalls implements PeerEndpoint.Calls {
 
     /** The parts that know the group. */
     record Group(Formation formation, Membership membership, Administration administration, Lookout lookout,
-                 Route route) {
+                 Route route, Silence silence) {
     }
 
     PeerCalls(EmbeddedServer server, Group group, EmbeddedStore store, WatchHub watches, Executor executor) {
@@ -38,6 +39,7 @@ final class PeerCalls implements PeerEndpoint.Calls {
         this.administration = group.administration();
         this.lookout = group.lookout();
         this.route = group.route();
+        this.silence = group.silence();
         this.store = store;
         this.watches = watches;
         this.executor = executor;
@@ -58,6 +60,7 @@ final class PeerCalls implements PeerEndpoint.Calls {
             case RANGE -> range(RemoteReads.Request.decode(in));
             case READ -> LeaderReads.answer(in, server, store);
             case TERM -> CompletableFuture.completedFuture(PeerVoters.answer(in, server));
+            case SILENCE -> silence.answer(in);
             case WATCH -> watches.once(in.string(), in.string(), in.i64(), atMost(in.patience()))
                     .thenApply(batch -> batch.encode(store.localAge().toMillis()));
             case STATUS -> CompletableFuture.completedFuture(status.get().encode());

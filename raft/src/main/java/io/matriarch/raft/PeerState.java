@@ -7,6 +7,7 @@ import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Store;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -47,6 +48,11 @@ final class PeerState implements LocalState {
     public OptionalLong leaseLeftMillis(long id) {
         OptionalLong left = leases.left(id, System.nanoTime());
         return left.isEmpty() ? left : OptionalLong.of(left.getAsLong() / NANOS_PER_MILLI);
+    }
+
+    @Override
+    public Optional<Renewal> renewal(long id) {
+        return leases.renewal(id, System.nanoTime());
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class RatisPeer implements AutoCloseable {
     private final EmbeddedStore store;
     private final CurrentReads reads;
     private final CommitSpread spread;
+    private final Silence silence;
     private final LeaseExpirer expirer;
     private final UUID expiryClient = UUID.randomUUID();
     private final AtomicLong expiries = new AtomicLong();
@@ -103,8 +104,9 @@ public final class RatisPeer implements AutoCloseable {
         this.expectations = new Expectations(state, store::propose);
         this.reads = new CurrentReads(new LeaderReads(() -> Optional.ofNullable(server), links, config.group(), store));
         this.spread = new CommitSpread(() -> Optional.ofNullable(server), threads.timer(), threads.submit());
-        this.expirer = new LeaseExpirer(leases, () -> server != null && server.leading(),
-                () -> server.hasFreshContact(), this::expire, System::nanoTime, threads.timers()::stretch,
+        this.silence = new Silence(() -> server, links, config.group(), threads.timeouts());
+        this.expirer = new LeaseExpirer(leases, new LeaseExpirer.Group(() -> server != null && server.leading(),
+                () -> server.hasFreshContact(), this::expire, silence::check), System::nanoTime, threads.timers()::stretch,
                 config.maxLeaderLease());
         this.departures = new Departures(() -> Optional.ofNullable(server), links, config.group(), this::status);
     }
@@ -187,12 +189,13 @@ public final class RatisPeer implements AutoCloseable {
         identity.afterGreeting(() -> lookout.hearOfRecovery(identity.givenUp()));
         store.outFrom(lookout::isOut);
         PeerCalls calls = new PeerCalls(server,
-                new PeerCalls.Group(formation, membership, administration, lookout, route), store, watches,
+                new PeerCalls.Group(formation, membership, administration, lookout, route, silence), store, watches,
                 threads.submit());
         calls.statusFrom(this::status);
         endpoint.attach(calls);
         endpoint.whenLeaderIsLost(new DeadLeader(server, new PeerVoters(links, config.group()), threads)::connectionBroke);
         store.majorityFrom(route::reachesMajority);
+        store.probedPeerFrom(silence::probedPeer);
         store.ageFrom(() -> age.get(server));
         lookout.start(threads);
         WatchRelay relay = new WatchRelay(watches, links, config.group(), threads, route::others);

@@ -27,6 +27,8 @@ enum Rpc {
     READ,
     /** Which is the latest term you know, if you are this peer. */
     TERM,
+    /** Probe the machine of this peer, and tell whether it is silent. Unknown before 0.5.0. */
+    SILENCE,
     /** Wait for changes from a revision on. */
     WATCH,
     /** Tell what you know of the group. */

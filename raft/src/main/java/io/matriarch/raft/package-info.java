@@ -16,7 +16,8 @@
  * <li>Reads (that are proven to be current): {@link CurrentReads}, {@link LeaderReads}, {@link RemoteReads}, {@link Barriers},
  * {@link TermProof}, {@link Age}, {@link Contact}
  * <li>Watches: {@link WatchHub}, {@link WatchBatch}, {@link RemoteWatch}, {@link WatchRelay}
- * <li>Leases: {@link LeaseClock}, {@link LeaseNotes}, {@link LeaseExpirer}, {@link HeadStart}, {@link Arrivals}
+ * <li>Leases: {@link LeaseClock}, {@link LeaseNotes}, {@link LeaseExpirer}, {@link HeadStart}, {@link Arrivals},
+ * {@link SilentHolders}, {@link Silence}, {@link MachineProbe}
  * <li>The Raft leader (and one that is dead or gets nowhere): {@link Leadership}, {@link DeadLeader}, {@link PeerTimers},
  * {@link Followers}, {@link FollowerMarks}, {@link Standing}, {@link RatisTimeouts}, {@link VoteChannels}
  * <li>Silent faults of the network: {@link ContactWatch}, {@link Canvass}, {@link VoterView}, {@link PathProbes},

@@ -2,6 +2,7 @@ package io.matriarch.dcs;
 
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
+import io.matriarch.config.Internal;
 import io.matriarch.store.StoreError;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,25 @@ public interface LeaseRenewals {
      * @return Rejected: the lease is gone or the leader key is not on it, and so the lock is lost
      */
     CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration duration, Duration timeout);
+
+    /**
+     * Renews the lease of the leader lock for a life of which the holder counts on only a part. The store may end the
+     * rest when the holder's machine is silent.
+     *
+     * @param counted the time on which the holder and its guard rely; at most {@code life}
+     * @param limit   the most that the operator allows; zero if that is unknown
+     */
+    @Internal
+    default CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life, Duration counted,
+                                                     Duration limit, Duration timeout) {
+        return renewLock(lease, flushed, life, timeout);
+    }
+
+    /** Checks whether the store can find out that this machine is silent. */
+    @Internal
+    default boolean detectsSilence() {
+        return false;
+    }
 
     /** Keeps the session of a member alive. Rejected: the session is gone, publish again. */
     CompletableFuture<WriteResult> renewSession(LeaseId session, Duration ttl, Duration timeout);

@@ -1,6 +1,7 @@
 package io.matriarch.dcs;
 
 import io.matriarch.cluster.ForeignAnswer;
+import io.matriarch.config.Internal;
 import io.matriarch.store.Applied;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
@@ -10,6 +11,7 @@ import io.matriarch.store.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -55,6 +57,12 @@ public interface ReplicatedStore extends AutoCloseable {
      */
     default boolean reachesMajority() {
         return false;
+    }
+
+    /** Returns the Raft peer of this process, if at least two other voters can probe it. */
+    @Internal
+    default Optional<UUID> probedPeer() {
+        return Optional.empty();
     }
 
     /** Returns the random identity of the store, or nothing while it is unknown. It may appear or change later. */

@@ -21,11 +21,13 @@ import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.TimelineHistory;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.Internal;
 import io.matriarch.dcs.ReplicatedStore.Consistency;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.store.KeyValue;
+import io.matriarch.store.LeaseTerms;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Result;
 import io.matriarch.store.StoreError;
@@ -64,20 +66,14 @@ public final class StoreDcs implements Dcs {
     private volatile ClusterStatus lastStatus = ClusterStatus.EMPTY;
     private volatile Reading lastRead;
     private volatile Optional<LeaseId> claim = Optional.empty();
-    private volatile Optional<Renewed> renewed = Optional.empty();
-
-    private record Renewed(Result.LeaseResult result, Duration asked) {
-
-        Duration lasts() {
-            return Duration.ofMillis(result.ttlMillis());
-        }
-    }
+    private final LockRenewals renewals;
 
     private record Reading(List<StoredKey> stored, ClusterView view) {
     }
 
     public StoreDcs(ReplicatedStore store, ClusterKeys keys) {
         this.store = store;
+        this.renewals = new LockRenewals(store);
         this.keys = keys;
         this.writes = new ClusterWrites(keys);
     }
@@ -165,42 +161,37 @@ public final class StoreDcs implements Dcs {
 
     @Override
     public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration duration, Duration timeout) {
-        return store.propose(new Command.LeaseRenew(lease.value(), flushed.value(), duration.toMillis()), timeout)
-                .thenApply(outcome -> {
-                    if (outcome instanceof Outcome.Done done && done.applied().result() instanceof Result.LeaseResult result) {
-                        renewed = Optional.of(new Renewed(result, duration));
-                    }
-                    return lockRenewed(outcome);
-                });
+        return renewals.renew(new Command.LeaseRenew(lease.value(), flushed.value(), duration.toMillis()), timeout);
+    }
+
+    @Internal
+    @Override
+    public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life, Duration counted,
+                                                    Duration limit, Duration timeout) {
+        int peer = store.probedPeer().map(LeaseTerms::tagOf).orElse(LeaseTerms.NO_PEER);
+        LeaseTerms terms = new LeaseTerms(counted.toMillis(), limit.toMillis(), peer);
+        return renewals.renew(terms.renewal(lease.value(), life.toMillis()), timeout);
+    }
+
+    @Internal
+    @Override
+    public boolean detectsSilence() {
+        return store.probedPeer().isPresent();
     }
 
     @Override
     public Duration lasts(LeaseId lease, Duration asked) {
-        return renewed.filter(last -> last.result.id() == lease.value()).map(Renewed::lasts)
-                .filter(known -> known.compareTo(asked) < 0).orElse(asked);
+        return renewals.lasts(lease, asked);
     }
 
-    /** Leases of etcd last whole seconds. */
     @Override
     public boolean lastsOtherwise(LeaseId lease, Duration wanted) {
-        return renewed.filter(last -> last.result.id() == lease.value() && isNear(last.asked, wanted) && !isNear(last.lasts(), wanted)).isPresent();
-    }
-
-    private static boolean isNear(Duration one, Duration other) {
-        return one.minus(other).abs().compareTo(Duration.ofSeconds(1)) < 0;
+        return renewals.lastsOtherwise(lease, wanted);
     }
 
     @Override
     public WriteResult changeLease(LeaderLock mine, LeaseId next, Duration duration, Duration timeout) {
         return write(writes.changeLease(mine, next, duration), timeout, found -> found.lease() == next.value(), "the leader lock changed");
-    }
-
-    /** The lease alone is not the lock: nothing but the leader key is ever put on it, and it must still be there. */
-    private static WriteResult lockRenewed(Outcome outcome) {
-        boolean isBare = outcome instanceof Outcome.Done done
-                && done.applied().result() instanceof Result.LeaseResult lease && lease.keys() == 0;
-        return isBare ? new WriteResult.Rejected("the leader key is no longer on its lease")
-                : result(outcome, found -> false, "the lease is gone");
     }
 
     @Override
@@ -455,11 +446,11 @@ public final class StoreDcs implements Dcs {
     }
 
     /** Whether a key that stood in the way is what an earlier attempt of the same write put there. */
-    private interface AlreadyDone {
+    interface AlreadyDone {
         boolean by(KeyValue found);
     }
 
-    private static WriteResult result(Outcome outcome, AlreadyDone alreadyDone, String otherwise) {
+    static WriteResult result(Outcome outcome, AlreadyDone alreadyDone, String otherwise) {
         if (!(outcome instanceof Outcome.Done done)) {
             return new WriteResult.Unknown(((Outcome.Unknown) outcome).why());
         }

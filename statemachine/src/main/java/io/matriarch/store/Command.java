@@ -55,7 +55,8 @@ public sealed interface Command {
     /**
      * Renews a lease: its sequence goes up by one.
      *
-     * @param position  flush position of the holder's log, kept with the lease; 0 keeps the former one
+     * @param position  flush position of the holder's log, or its {@link LeaseTerms}; kept with the lease; 0 keeps the
+     *                  former one
      * @param ttlMillis new duration of the lease; 0 keeps it
      */
     record LeaseRenew(long id, long position, long ttlMillis) implements Command {

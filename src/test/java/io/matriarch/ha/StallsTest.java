@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StallsTest {
 
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
+    private static final Duration USUAL = Duration.ofMillis(2500);
+    private static final Duration TTL = Duration.ofSeconds(30);
+    private static final long DAY = 24 * 60;
 
     private static Stall stall(long afterMinutes, long millis) {
         return new Stall(NOON.plus(Duration.ofMinutes(afterMinutes)), Duration.ofMillis(millis), Cause.STOOD_STILL);
@@ -37,6 +40,35 @@ class StallsTest {
         assertEquals(Optional.of(stall(70, 5000)), stalls.worstAt(NOON.plus(Duration.ofHours(3))));
         assertEquals(Optional.of(stall(140, 2000)), stalls.worstAt(NOON.plus(Duration.ofHours(8))), "the others are forgotten");
         assertEquals(Optional.empty(), stalls.worstAt(NOON.plus(Duration.ofHours(12))));
+    }
+
+    @Test
+    void stallsThatRecurAreRememberedForEightDaysAtAnyLengthBelowTtl() {
+        Stalls once = Stalls.NONE.with(stall(0, 15_400), TTL).with(stall(50, 15_900), TTL);
+        assertEquals(Optional.empty(), once.worstAt(NOON.plus(Duration.ofHours(2)), USUAL));
+        Stalls twice = once.with(stall(7 * DAY, 5400), TTL);
+        assertEquals(Optional.of(stall(50, 15_900)), twice.worstAt(NOON.plus(Duration.ofDays(7)), USUAL));
+        assertEquals(Optional.of(stall(7 * DAY, 5400)), twice.worstAt(NOON.plus(Duration.ofDays(14)), USUAL));
+        assertEquals(Optional.empty(), twice.worstAt(NOON.plus(Duration.ofDays(15)), USUAL));
+        assertEquals(twice, twice.with(stall(8 * DAY, 31_000), TTL));
+    }
+
+    @Test
+    void neitherHarmlessStallsNorOutagesOfTheNetworkAreRememberedForDays() {
+        Stalls stalls = Stalls.NONE;
+        for (int hours = 0; hours < 4; hours++) {
+            Instant at = NOON.plus(Duration.ofHours(hours));
+            stalls = stalls.with(stall(hours * 60L, 2400), TTL)
+                    .with(new Stall(at, Duration.ofSeconds(5), Cause.LATE_RENEWAL), TTL);
+        }
+        assertEquals(8, stalls.worst().size());
+        assertEquals(Optional.empty(), stalls.worstAt(NOON.plus(Duration.ofDays(1)), USUAL));
+    }
+
+    @Test
+    void aLongStallDoesNotHideAShorterOneOfItsHour() {
+        Stalls stalls = Stalls.NONE.with(stall(0, 15_000), TTL).with(stall(10, 4000), TTL);
+        assertEquals(Optional.of(stall(10, 4000)), stalls.worstAt(NOON.plus(Duration.ofHours(1)), USUAL));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Revision;
 import io.matriarch.ha.GuardState;
+import io.matriarch.ha.LockHold;
 import io.matriarch.ha.Rule;
 import io.matriarch.ha.Situation;
 import io.matriarch.ha.Stalls;
@@ -53,7 +54,7 @@ class DelayedLoopTest {
 
         assertEquals(List.of(Duration.ofSeconds(10)), loops.dcs.leasesAskedFor);
         assertEquals(Optional.of(sent.plus(Duration.ofMillis(2250))), keeper.hold().validUntil());
-        assertEquals(10, spared.get(0).since(sent).toSeconds());
+        assertEquals(12, spared.get(0).since(sent).toSeconds());
         keeper.poll(loops.clock.pass(3100));
         assertEquals(USUAL, loops.dcs.leasesAskedFor.get(1));
     }
@@ -72,7 +73,7 @@ class DelayedLoopTest {
     void theLeaseOfASuspendedServerGrowsWithoutAnOrderToTheGuard() {
         suspend();
         loop.tick();
-        assertEquals(loops.settings.ttl(), keeper.lease());
+        assertEquals(Duration.ofSeconds(20), keeper.lease());
         assertTrue(keeper.hold().isValidAt(loops.clock.now()));
         assertEquals(List.of(), loops.postgres.armed);
     }
@@ -82,7 +83,7 @@ class DelayedLoopTest {
     void theGuardOfARunningServerLearnsTheEpochOfTheGrownLease() {
         wakeLate(3, 300);
         loop.tick();
-        assertEquals(loops.settings.ttl(), keeper.lease());
+        assertEquals(Duration.ofSeconds(10), keeper.lease());
         assertEquals(keeper.hold().lock().orElseThrow().epoch(), loops.postgres.armed.get(0));
     }
 
@@ -179,13 +180,78 @@ class DelayedLoopTest {
     }
 
     @Test
-    void smallDelaysDoNotLengthenTheLeaseButKeepALongOne() {
+    void smallDelaysDoNotLengthenTheLease() {
         wakeLate(100, 80);
         assertEquals(2500, fittedMillis());
+        assertEquals(USUAL, keeper.delays().life(USUAL));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"300, 5000", "1600, 5000", "1700, 10000", "3400, 20000", "7000, 30000"})
+    void underOverloadTheLeaseIsInProportionToTheLongestGap(int gapMillis, int leaseMillis) {
+        keeper.delays().renewed(Duration.ofMillis(gapMillis), Duration.ofMillis(gapMillis));
+        assertEquals(2500, fittedMillis(), "one gap is no overload");
         wakeLate(3, 150);
+        assertEquals(leaseMillis, fittedMillis());
+    }
+
+    @Test
+    void theLeaseDoesNotShrinkDuringAnOverloadButFifteenSecondsAfterIt() {
+        wakeLate(3, 300);
+        loop.tick();
+        wakeLate(200, 150);
         assertEquals(10_000, fittedMillis());
-        wakeLate(2000, 80);
+        loops.clock.pass(14_900);
         assertEquals(10_000, fittedMillis());
+        loops.clock.pass(200);
+        assertEquals(2500, fittedMillis());
+        assertEquals(Duration.ZERO, keeper.delays().tickPause());
+    }
+
+    @Test
+    void theExtraLifeStaysForTheNextOverload() {
+        wakeLate(3, 300);
+        loops.clock.pass(110_000);
+        assertEquals(loops.settings.ttl(), keeper.delays().life(USUAL));
+        assertTrue(keeper.fit().fitted(loops.settings).isStarved());
+        loops.clock.pass(11_000);
+        assertEquals(USUAL, keeper.delays().life(USUAL));
+    }
+
+    @Test
+    void aStarvedReplicaWouldTakeTheLockOnALeaseThatNeedsNoChangeInItsElection() {
+        keeper.forget();
+        wakeLate(3, 260);
+        assertEquals(10_000, fittedMillis());
+    }
+
+    @Test
+    void aStallOfOneSecondLeavesTheLeaseOfAPrimaryAlone() {
+        keeper.wokeLate(Duration.ZERO);
+        loops.clock.pass(1500);
+        keeper.wokeLate(Duration.ofSeconds(1));
+        assertEquals(2500, fittedMillis());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 2500", "false, 30000"})
+    void aRenewalTellsWhatIsCountedAndTheHoldShowsWhenAFailoverWouldBegin(boolean probed, int ifSilentMillis) {
+        loops.dcs.detectsSilence = probed;
+        wakeLate(1, 500);
+        wakeLate(1, 260);
+        keeper.poll(loops.clock.now());
+        loops.dcs.renewals.get(0).complete(FakeDcs.applied());
+        assertEquals(List.of(USUAL), loops.dcs.leasesCounted);
+        assertEquals(new LockHold.Expiry(Duration.ofMillis(ifSilentMillis), loops.settings.ttl()),
+                keeper.hold().expiry());
+    }
+
+    @Test
+    void aRenewalCountsOnWhatTheGuardStillReliesOn() {
+        keeper.endsNotBefore(loops.clock.boot().plus(Duration.ofSeconds(9)));
+        wakeLate(1, 500);
+        keeper.poll(loops.clock.now());
+        assertEquals(List.of(Duration.ofMillis(8500)), loops.dcs.leasesCounted);
     }
 
     private long fittedMillis() {
@@ -199,7 +265,7 @@ class DelayedLoopTest {
 
     private void stall() {
         wakeLate(1, 3000);
-        keeper.fit().looks(loops.clock.now());
+        keeper.delays().runs(loops.clock.now());
     }
 
     private void wakeLate(int times, int millis) {

@@ -30,6 +30,8 @@ final class FakeDcs implements Dcs {
     final List<String> calls = new ArrayList<>();
     final List<CompletableFuture<WriteResult>> renewals = new ArrayList<>();
     final List<Duration> leasesAskedFor = new ArrayList<>();
+    final List<Duration> leasesCounted = new ArrayList<>();
+    boolean detectsSilence;
     final List<CompletableFuture<WriteResult>> sessionRenewals = new ArrayList<>();
     final List<MemberRecord> published = new ArrayList<>();
     Optional<ClusterView> view = Optional.empty();
@@ -80,6 +82,18 @@ final class FakeDcs implements Dcs {
         renewals.add(renewal);
         leasesAskedFor.add(duration);
         return renewal;
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life, Duration counted,
+                                                    Duration limit, Duration timeout) {
+        leasesCounted.add(counted);
+        return renewLock(lease, flushed, life, timeout);
+    }
+
+    @Override
+    public boolean detectsSilence() {
+        return detectsSilence;
     }
 
     @Override

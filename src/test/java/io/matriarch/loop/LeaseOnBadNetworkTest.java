@@ -76,7 +76,7 @@ class LeaseOnBadNetworkTest {
     void slowRenewalsOfAColdAgentAreForgotten() {
         renew(1, 1700);
         fit.started(Duration.ofSeconds(2));
-        fit.expired(Duration.ofSeconds(3));
+        fit.delays().expired(Duration.ofSeconds(3));
         assertEquals(4000, lease());
         renew(30, 1700);
         assertEquals(10_000, lease());

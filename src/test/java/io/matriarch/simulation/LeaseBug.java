@@ -37,6 +37,20 @@ enum LeaseBug implements Defect {
         }
     },
 
+    /** The holder tells the store less than it counts on. */
+    TELLS_LESS_THAN_IT_COUNTS(OneValidHold.class, Set.of(Fault.ISOLATION)) {
+        @Override
+        public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
+            return new SimulatedDcs(real, store) {
+                @Override
+                public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life,
+                                                                Duration counted, Duration limit, Duration timeout) {
+                    return super.renewLock(lease, flushed, life, counted.dividedBy(4), limit, timeout);
+                }
+            };
+        }
+    },
+
     /** Renewals say how long the lease is: after a longer one comes a shorter one, and the holder counts by the former. */
     RENEWALS_CHANGE_THE_LEASE(OneWriter.class, Set.of(Fault.ISOLATION)) {
         @Override
@@ -76,7 +90,8 @@ enum LeaseBug implements Defect {
         }
 
         @Override
-        public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration duration, Duration timeout) {
+        public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration duration, Duration counted,
+                                                        Duration limit, Duration timeout) {
             longer = !longer;
             Duration asked = longer ? LONGEST : duration;
             return super.renewLock(lease, flushed, asked, timeout).thenApply(result -> {

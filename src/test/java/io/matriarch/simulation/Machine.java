@@ -30,6 +30,7 @@ final class Machine {
     private long disturbedAt = NEVER;
     private double slowness = 1;
     private long slowUntil = NEVER;
+    private long stillUntil;
     private Runnable onKill = () -> { };
 
     Machine(int id, HostClock clock, EventLoop loop, Stacks stacks) {
@@ -139,6 +140,15 @@ final class Machine {
     /** Replaces what is done, soon after the agent is killed, to unwind a tick that waits. */
     void onKill(Runnable action) {
         onKill = action;
+    }
+
+    /** Even the kernel answers nothing for so long. */
+    void standStill(long nanos) {
+        stillUntil = Math.max(stillUntil, loop.now() + nanos);
+    }
+
+    boolean standsStill() {
+        return loop.now() < stillUntil;
     }
 
     void freezeAgent(long nanos) {

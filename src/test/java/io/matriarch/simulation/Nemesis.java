@@ -186,6 +186,7 @@ final class Nemesis {
     }
 
     void freezeMachine(Host host, long time, Chance moments) {
+        host.machine().standStill(time);
         freezeAgent(host, time + moments.between(0, THAWS));
         freezePostgres(host, time + moments.between(0, THAWS));
         freezeGuard(host, time + moments.between(0, THAWS));

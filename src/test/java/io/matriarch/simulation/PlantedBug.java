@@ -51,11 +51,12 @@ enum PlantedBug implements Defect {
         public Dcs dcs(Dcs real, SimulatedStore store, Host host) {
             return new SimulatedDcs(real, store) {
                 @Override
-                public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration duration,
-                                                                Duration timeout) {
+                public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life,
+                                                                Duration counted, Duration limit, Duration timeout) {
                     // An outcome that comes after the lease's end would prove nothing, even as a success.
-                    return super.renewLock(lease, flushed, duration, Duration.ofSeconds(1)).thenApply(result ->
-                            result instanceof WriteResult.Unknown ? new WriteResult.Applied(new Revision(1)) : result);
+                    return super.renewLock(lease, flushed, life, counted, limit, Duration.ofSeconds(1))
+                            .thenApply(result -> result instanceof WriteResult.Unknown
+                                    ? new WriteResult.Applied(new Revision(1)) : result);
                 }
             };
         }
@@ -376,13 +377,13 @@ enum PlantedBug implements Defect {
         }
 
         @Override
-        public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration duration,
-                                                        Duration timeout) {
+        public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life, Duration counted,
+                                                        Duration limit, Duration timeout) {
             if (answered.equals(lease)) {
                 answered = LeaseId.NONE;
                 return CompletableFuture.completedFuture(new WriteResult.Applied(new Revision(1)));
             }
-            return super.renewLock(lease, flushed, duration, timeout).thenApply(result -> {
+            return super.renewLock(lease, flushed, life, counted, limit, timeout).thenApply(result -> {
                 if (result.isApplied()) {
                     answered = lease;
                     return new WriteResult.Unknown("ask again");

@@ -4,8 +4,10 @@ import io.matriarch.dcs.ReplicatedStore.WatchListener;
 import io.matriarch.raft.HeadStart;
 import io.matriarch.store.Applied;
 import io.matriarch.store.Bytes;
+import io.matriarch.store.Command;
 import io.matriarch.store.Event;
 import io.matriarch.store.LeaseState;
+import io.matriarch.store.LeaseTerms;
 import io.matriarch.store.Store;
 import io.matriarch.store.StoreLimits;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** One peer of the simulated group: what it has applied, and when it saw each lease renewed. */
 final class RaftPeer {
@@ -39,6 +42,10 @@ final class RaftPeer {
 
     Machine machine() {
         return machine;
+    }
+
+    UUID id() {
+        return new UUID(0, machine.id());
     }
 
     HeadStart headStart() {
@@ -104,27 +111,31 @@ final class RaftPeer {
         watches.clear();
         headStart = new HeadStart();
         dropInFlight();
-        noted.replaceAll((id, n) -> new Noted(n.sequence, machine.now().nanos()));
+        noted.replaceAll((id, n) -> new Noted(n.sequence, machine.now().nanos(), Optional.empty(), 0));
     }
 
     Applied apply(LogEntry entry) {
         Applied applied = store.apply(entry.index(), entry.stampMillis(), entry.command());
         scheduled = Math.max(scheduled, entry.index());
-        noteLeases(machine.now().nanos());
+        noteLeases(entry.command(), machine.now().nanos());
         if (!applied.events().isEmpty()) {
             tellWatches(applied);
         }
         return applied;
     }
 
-    private void noteLeases(long localNow) {
+    private void noteLeases(Command command, long localNow) {
+        Optional<LeaseTerms> terms = command instanceof Command.LeaseRenew renewal ? LeaseTerms.of(renewal)
+                : Optional.empty();
+        long told = localNow + terms.map(LeaseTerms::countedMillis).orElse(0L) * Options.MILLI;
         if (noted.size() > store.leases().size()) {
             noted.keySet().removeIf(id -> store.lease(id).isEmpty());
         }
         for (LeaseState lease : store.leases()) {
             Noted before = noted.get(lease.id());
             if (before == null || before.sequence != lease.sequence()) {
-                noted.put(lease.id(), new Noted(lease.sequence(), localNow));
+                long counted = before == null ? told : Math.max(told, before.countedUntil);
+                noted.put(lease.id(), new Noted(lease.sequence(), localNow, terms, counted));
             }
         }
     }
@@ -151,7 +162,7 @@ final class RaftPeer {
     }
 
     /** When and at which renewal. */
-    record Noted(long sequence, long localNanos) {
+    record Noted(long sequence, long localNanos, Optional<LeaseTerms> terms, long countedUntil) {
     }
 
     /** A watch of a range at this peer. */

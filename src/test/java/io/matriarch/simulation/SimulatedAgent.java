@@ -45,7 +45,7 @@ final class SimulatedAgent {
     private static final long CUT_PATIENCE = 25 * Options.SECOND;
     private static final long COMES_BACK = 3 * Options.SECOND;
     /** So much faster than everything else, or no lease would ever get shorter again. */
-    private static final long HOURS_PASS = 1_200;
+    static final long HOURS_PASS = 1_200;
 
     private final World world;
     private final Host host;

@@ -59,6 +59,17 @@ class SimulatedDcs implements Dcs {
     }
 
     @Override
+    public CompletableFuture<WriteResult> renewLock(LeaseId lease, Lsn flushed, Duration life, Duration counted,
+                                                    Duration limit, Duration timeout) {
+        return store.asynchronously(() -> real.renewLock(lease, flushed, life, counted, limit, timeout));
+    }
+
+    @Override
+    public boolean detectsSilence() {
+        return real.detectsSilence();
+    }
+
+    @Override
     public WriteResult changeLease(LeaderLock mine, LeaseId next, Duration duration, Duration timeout) {
         return real.changeLease(mine, next, duration, timeout);
     }

@@ -28,6 +28,7 @@ class SimulatedPortsTest {
     private static final Map<String, String> REASONS = Map.ofEntries(
             entry("OperatorStore.foreignAnswers()", ONE_STORE),
             entry("OperatorStore.identity()", ONE_STORE),
+            entry("OperatorStore.probedPeer()", "an operator holds no lock"),
             entry("OperatorStore.reachesMajority()", "only an agent with a suspended primary asks"),
             entry("RaftPeer$RangeWatch.seen()", "only the etcd API asks, which is not simulated"),
             entry("SimulatedLocalState.renewal(long)", "the default derives it from methods that are simulated"),

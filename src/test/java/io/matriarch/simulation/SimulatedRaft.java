@@ -4,6 +4,7 @@ import io.matriarch.dcs.ReplicatedStore.Outcome;
 import io.matriarch.store.Applied;
 import io.matriarch.store.Command;
 import io.matriarch.store.LeaseState;
+import io.matriarch.store.LeaseTerms;
 import io.matriarch.store.RangeRequest;
 import io.matriarch.store.Store;
 import java.util.ArrayList;
@@ -386,10 +387,25 @@ final class SimulatedRaft {
         for (LeaseState lease : List.copyOf(peer.store().leases())) {
             RaftPeer.Noted noted = peer.noted(lease.id()).orElseThrow();
             long runsOutAt = noted.localNanos() + (long) (lease.ttlMillis() * MILLI * options.expiryFactor());
+            if (noted.terms().filter(terms -> isSilent(terms.peer(), machine)).isPresent()) {
+                runsOutAt = Math.min(runsOutAt, noted.countedUntil());
+            }
             if (now >= runsOutAt && peer.headStart().permitsExpiry(runsOutAt, now, 1)) {
                 expire(machine, new Command.LeaseExpire(lease.id(), noted.sequence()));
             }
         }
+    }
+
+    /** Probes take no time here, which is the worst case for the holder. */
+    private boolean isSilent(int tag, Machine prober) {
+        List<Machine> holders = peers.stream().filter(peer -> LeaseTerms.tagOf(peer.id()) == tag)
+                .map(RaftPeer::machine).toList();
+        return holders.stream().anyMatch(holder -> !answers(holder, prober) && peers.stream().map(RaftPeer::machine)
+                .anyMatch(second -> second != prober && second.isAgentRunning() && !answers(holder, second)));
+    }
+
+    private boolean answers(Machine probed, Machine prober) {
+        return probed.isOn() && !probed.standsStill() && network.isUpBothWays(probed.id(), prober.id());
     }
 
     /** A starved Raft leader is late to notice an expiry, and late to commit it. */

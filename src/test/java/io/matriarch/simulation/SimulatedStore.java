@@ -8,6 +8,7 @@ import io.matriarch.store.RangeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -43,6 +44,11 @@ final class SimulatedStore implements ReplicatedStore {
     @Override
     public CompletableFuture<Outcome> propose(Command command, Duration timeout) {
         return send(command, Optional.empty(), timeout);
+    }
+
+    @Override
+    public Optional<UUID> probedPeer() {
+        return raft.peers().size() < 3 ? Optional.empty() : Optional.of(peer.id());
     }
 
     @Override

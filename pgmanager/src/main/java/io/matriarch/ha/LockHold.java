@@ -3,6 +3,8 @@ package io.matriarch.ha;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,11 +19,21 @@ import java.util.Optional;
  * @param promised   until when every other member has promised not to take the lock; stays when the store says that the
  *                   lock is gone
  * @param followers  how far those members were that have promised it
+ * @param expiry     when the store ends the lock
  */
 public record LockHold(Optional<LeaderLock> lock, Optional<Tick> validUntil, Optional<Proof> proof, Optional<Tick> promised,
-                       Map<MemberName, Lsn> followers) {
+                       Map<MemberName, Lsn> followers, @Internal Expiry expiry) {
 
     public static final LockHold NONE = new LockHold(Optional.empty(), Optional.empty());
+
+    @Internal
+    public LockHold {
+    }
+
+    public LockHold(Optional<LeaderLock> lock, Optional<Tick> validUntil, Optional<Proof> proof,
+                    Optional<Tick> promised, Map<MemberName, Lsn> followers) {
+        this(lock, validUntil, proof, promised, followers, Expiry.UNKNOWN);
+    }
 
     public LockHold(Optional<LeaderLock> lock, Optional<Tick> validUntil) {
         this(lock, validUntil, Optional.empty());
@@ -42,6 +54,18 @@ public record LockHold(Optional<LeaderLock> lock, Optional<Tick> validUntil, Opt
 
     /** @param sent the moment before the request left that proved it */
     public record Proof(LeaderLock lock, Tick sent) {
+    }
+
+    /**
+     * The time from the last renewal until the store ends the lock, and a failover begins.
+     *
+     * @param ifSilent if the holder's machine is lost
+     * @param atMost   if that machine still answers, as with a dead or frozen agent
+     */
+    @Internal
+    public record Expiry(Duration ifSilent, Duration atMost) {
+
+        public static final Expiry UNKNOWN = new Expiry(Duration.ZERO, Duration.ZERO);
     }
 
     public boolean isValidAt(Tick now) {

@@ -1,5 +1,6 @@
 package io.matriarch.ha;
 
+import io.matriarch.config.Internal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -8,23 +9,31 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The longest times for which this machine kept the leader lock from being renewed, one for each of the last hours, and the lease that
  * outlasts them: a machine that stood still for four seconds today will do so again, and its primary is to survive that.
  *
- * @param worst one for each hour that had any, the oldest first
+ * @param worst those that were longer than the earlier ones of their hour, the oldest first
  */
 public record Stalls(List<Stall> worst) {
 
     public static final Stalls NONE = new Stalls(List.of());
     private static final Duration REMEMBERED = Duration.ofHours(6);
-    /** No lease that is usual outlasts a longer one. */
+    /** For stalls of the machine that recur, as with a nightly or weekly snapshot. */
+    private static final Duration RECURRING = Duration.ofDays(8);
+    /** Stalls that are closer together may have one cause, and are not known to recur. */
+    private static final Duration APART = Duration.ofHours(1);
+    /** A longer one counts only if it recurs. */
     public static final Duration LONGEST_OUTLASTED = Duration.ofMillis(9300);
     /** The usual lease outlasts it by far. */
     private static final Duration NOTABLE = Duration.ofSeconds(1);
     /** The next one may take longer, and a lease is not relied on to its end. */
     private static final int PERCENT = 110;
+    /** A lease for a longer gap is renewed less often, and has a larger margin. */
+    private static final Duration LONG_GAP = Duration.ofSeconds(8);
+    private static final int LONG_GAP_PERCENT = 30;
     private static final Duration RESERVE = Duration.ofMillis(400);
     private static final long STEP_MILLIS = 500;
     /** Worse by less is as bad. */
@@ -41,8 +50,23 @@ public record Stalls(List<Stall> worst) {
      */
     public record Stall(Instant at, Duration without, Cause cause) {
 
-        private boolean isWithin(Instant now) {
-            return Duration.between(at, now).abs().compareTo(REMEMBERED) < 0;
+        private boolean isWithin(Duration span, Instant now) {
+            return Duration.between(at, now).abs().compareTo(span) < 0;
+        }
+
+        private boolean isLong() {
+            return without.compareTo(LONGEST_OUTLASTED) > 0;
+        }
+
+        private boolean isOfMachine() {
+            return cause == Cause.STOOD_STILL || cause == Cause.STOPPED_CLOCK;
+        }
+
+        /** Checks whether this one, which is known, makes it needless to remember the other. */
+        private boolean covers(Stall other) {
+            boolean sameHour = at.truncatedTo(ChronoUnit.HOURS).equals(other.at.truncatedTo(ChronoUnit.HOURS));
+            boolean sameKind = isOfMachine() == other.isOfMachine() && isLong() == other.isLong();
+            return sameHour && sameKind && without.plus(SAME).compareTo(other.without) >= 0;
         }
 
         /** A sentence for people. */
@@ -81,32 +105,48 @@ public record Stalls(List<Stall> worst) {
 
     /** The same with another one; nothing changes when its hour had a worse one, or no lease could outlast it. */
     public Stalls with(Stall stall) {
-        if (stall.without.compareTo(LONGEST_OUTLASTED) > 0 || stall.without.compareTo(NOTABLE) < 0) {
-            return this;
-        }
-        Instant hour = stall.at.truncatedTo(ChronoUnit.HOURS);
-        List<Stall> others = new ArrayList<>();
-        for (Stall known : worst) {
-            boolean same = known.at.truncatedTo(ChronoUnit.HOURS).equals(hour);
-            if (same && known.without.plus(SAME).compareTo(stall.without) >= 0) {
-                return this;
-            }
-            if (!same && known.isWithin(stall.at)) {
-                others.add(known);
-            }
-        }
-        others.add(stall);
-        return new Stalls(others);
+        return with(stall, LONGEST_OUTLASTED);
     }
 
-    /** The worst one that is still remembered. */
+    /** Adds another one. A stall of the machine may have any length up to {@code longest}. */
+    @Internal
+    public Stalls with(Stall stall, Duration longest) {
+        boolean tooLong = stall.isOfMachine() ? stall.without.compareTo(longest) > 0 : stall.isLong();
+        if (tooLong || stall.without.compareTo(NOTABLE) < 0 || worst.stream().anyMatch(known -> known.covers(stall))) {
+            return this;
+        }
+        List<Stall> kept = new ArrayList<>(worst);
+        kept.removeIf(known -> !known.isWithin(known.isOfMachine() ? RECURRING.multipliedBy(2) : REMEMBERED, stall.at));
+        kept.add(stall);
+        return new Stalls(kept);
+    }
+
+    /** Returns those before a moment. */
+    @Internal
+    public Stalls before(Instant moment) {
+        return new Stalls(worst.stream().filter(stall -> stall.at.isBefore(moment)).toList());
+    }
+
+    /** The worst one of the last hours. */
     public Optional<Stall> worstAt(Instant now) {
-        return worst.stream().filter(stall -> stall.isWithin(now)).max(Comparator.comparing(Stall::without));
+        return worst.stream().filter(stall -> stall.isWithin(REMEMBERED, now) && !stall.isLong())
+                .max(Comparator.comparing(Stall::without));
+    }
+
+    /** Returns the worst one of the last hours, or of the last days if stalls beyond the usual lease have recurred. */
+    @Internal
+    public Optional<Stall> worstAt(Instant now, Duration usualLease) {
+        List<Stall> harmful = worst.stream()
+                .filter(stall -> stall.isOfMachine() && stall.without.compareTo(usualLease) > 0).toList();
+        boolean recur = !harmful.isEmpty() && !harmful.get(0).isWithin(APART, harmful.get(harmful.size() - 1).at);
+        Stream<Stall> recurring = harmful.stream().filter(stall -> recur && stall.isWithin(RECURRING, now));
+        return Stream.concat(worstAt(now).stream(), recurring).max(Comparator.comparing(Stall::without));
     }
 
     /** The lease of a leader lock that outlasts {@code without}: in steps of half a second, so that it does not change often. */
     public static Duration lease(Duration without, Duration least, Duration most) {
-        long needed = without.toMillis() * PERCENT / 100 + RESERVE.toMillis();
+        long beyond = Math.max(0, without.minus(LONG_GAP).toMillis());
+        long needed = (without.toMillis() * PERCENT + beyond * LONG_GAP_PERCENT) / 100 + RESERVE.toMillis();
         Duration lease = Duration.ofMillis((needed + STEP_MILLIS - 1) / STEP_MILLIS * STEP_MILLIS);
         Duration capped = lease.compareTo(most) < 0 ? lease : most;
         return capped.compareTo(least) > 0 ? capped : least;

@@ -28,7 +28,7 @@ public final class Suspension {
     private static final String UNRENEWED_FACT = "unrenewed_ms";
     /** Replaces {@link #LIMIT} while a majority of the store's voters accepts connections. */
     public static final Duration CONNECTED_LIMIT = Duration.ofSeconds(60);
-    /** The limits hold for this lease. A longer one delays them by the difference, as it delays the deadline. */
+    /** The limits hold for this lease. A longer lease or life delays them by the difference. */
     private static final Duration BASE_LEASE = Duration.ofMillis(2500);
     /** The part of that lease on which the holder does not rely. */
     private static final Duration BASE_MARGIN = Duration.ofMillis(250);
@@ -53,7 +53,9 @@ public final class Suspension {
 
     private static Duration limit(LockHold hold, boolean reachesMajority) {
         Tick renewed = hold.proof().orElseThrow().sent();
-        return limit(hold.validUntil().orElse(renewed).since(renewed).plus(BASE_MARGIN), reachesMajority);
+        Duration lease = hold.validUntil().orElse(renewed).since(renewed).plus(BASE_MARGIN);
+        Duration life = hold.expiry().atMost();
+        return limit(life.compareTo(lease) > 0 ? life : lease, reachesMajority);
     }
 
     /** Adds the facts of the event {@code SUSPENDED}. */

@@ -108,7 +108,7 @@ public final class HaLoop {
 
     /** Asks the other members for a sign of life when that is due, without waiting; returns when to call again. Any thread. */
     public Tick watchPeers(Tick now) {
-        keeper.fit().looks(now);
+        keeper.delays().runs(now);
         Tick forPeers = peers.poll(now);
         Tick forStandbys = standbys.poll(now);
         return forStandbys.isBefore(forPeers) ? forStandbys : forPeers;

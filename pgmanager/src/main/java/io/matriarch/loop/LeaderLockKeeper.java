@@ -1,7 +1,6 @@
 package io.matriarch.loop;
 
 import io.matriarch.cluster.LeaderLock;
-import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.dcs.Background;
@@ -27,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * for that end, and a lapse that nobody used costs nothing. There the holder asks for a shorter lease, and a successor comes
  * earlier by as much.
  *
- * <p>A delayed agent asks the store for a longer life than it counts on, since a late renewal could undo it. Only
+ * <p>A delayed agent asks the store for a longer life than it counts on, since a late renewal could undo it. Each
+ * renewal also tells what is counted, because the store ends the rest when this machine is silent. Only
  * {@link LockLease} lengthens what is counted.
  *
  * <p>Threads: any. {@link #poll} never blocks; results arrive on threads of the store.
@@ -39,8 +39,6 @@ public final class LeaderLockKeeper {
     private static final Duration ATTEMPT = Duration.ofMillis(300);
     private static final Duration RETRY_FLOOR = Duration.ofMillis(50);
     private static final Duration IDLE = Duration.ofSeconds(10);
-    /** A tick of a delayed agent may wait for several answers. */
-    private static final int PATIENCES_PER_TICK = 2;
 
     private final LeaseRenewals leases;
     private final Ticker ticker;
@@ -64,13 +62,13 @@ public final class LeaderLockKeeper {
     private RenewalSchedule schedule;
     private Moment lastRenewed;
     private Duration askedLife = Duration.ZERO;
-    private Duration permitExtension = Duration.ZERO;
+    private LockHold.Expiry expiry = LockHold.Expiry.UNKNOWN;
     private boolean awaitsProof;
     private boolean changesLease;
     private boolean resting;
     private boolean reportsLapse;
     private Duration clockGap;
-    private Tick permitUntil;
+    private final RenewalPermit permit;
     private Optional<Duration> lenient = Optional.empty();
     private Duration provenLease = Duration.ZERO;
     private Optional<Duration> countedAtMost = Optional.empty();
@@ -89,11 +87,11 @@ public final class LeaderLockKeeper {
         this.suspendAware = suspendAware;
         this.gap = new SuspensionGap(ticker, suspendAware);
         this.promise = new FailsafePromise(ticker);
-        this.delays = new Delays(ticker);
-        fit.follow(delays);
+        this.delays = fit.delays();
+        delays.timeBy(ticker);
         this.schedule = new RenewalSchedule(ticker.now());
         this.session = new SessionLease(leases, ticker, delays, () -> onChange.run());
-        this.permitUntil = ticker.now();
+        this.permit = new RenewalPermit(ticker.now());
         this.clockGap = gap.now();
     }
 
@@ -110,6 +108,7 @@ public final class LeaderLockKeeper {
     public void wokeLate(Duration delay) {
         Duration before = delays.patience();
         delays.wokeLate(delay);
+        delays.runs(ticker.now());
         if (delays.patience().compareTo(before) > 0) {
             onDue.run();
         }
@@ -163,7 +162,7 @@ public final class LeaderLockKeeper {
     public synchronized LockHold hold() {
         dropAfterSuspension(ticker.now());
         return new LockHold(Optional.ofNullable(lock), Optional.ofNullable(validUntil), Optional.ofNullable(proof),
-                Optional.ofNullable(promisedUntil), followers);
+                Optional.ofNullable(promisedUntil), followers, expiry);
     }
 
     /** When PostgreSQL has to have ended unless there is another proof; empty when none was ever given. */
@@ -225,7 +224,9 @@ public final class LeaderLockKeeper {
     private void begin(LeaderLock held, Duration duration, Tick firstRenewal) {
         lock = held;
         lease = duration;
+        fit.holds(duration);
         askedLife = duration;
+        expiry = new LockHold.Expiry(delays.life(duration), delays.life(duration));
         validUntil = null;
         guard.forgetProof();
         lastRenewed = null;
@@ -308,6 +309,8 @@ public final class LeaderLockKeeper {
         // A change to a shorter lease may still be applied, also after this lock has been adopted again.
         countedAtMost.ifPresent(span -> guard.reliesUntil(suspendAware.now().plus(span)));
         lock = null;
+        fit.holds(Duration.ZERO);
+        expiry = LockHold.Expiry.UNKNOWN;
         validUntil = null;
         guard.forgetProof();
     }
@@ -349,8 +352,7 @@ public final class LeaderLockKeeper {
 
     /** Allows renewals until {@code until}; the loop says so after each tick. */
     public synchronized void permit(Tick until) {
-        permitUntil = until;
-        permitExtension = Duration.ZERO;
+        permit.renew(until);
     }
 
     /** The lease of the member key, which is kept alive beside the lock. */
@@ -360,25 +362,22 @@ public final class LeaderLockKeeper {
 
     /** Sends what is due and returns when to call again at the latest. */
     public Tick poll(Tick now) {
-        Renewal renewal;
+        LockRenewal renewal;
         Tick next;
         boolean permitted;
         Tick boot = suspendAware.now();
         synchronized (this) {
             dropAfterSuspension(now);
-            Duration patience = delays.patience();
-            permitExtension = LeaseSpans.longer(permitExtension, patience.multipliedBy(PATIENCES_PER_TICK));
-            permitted = now.isBefore(permitUntil.plus(permitExtension));
+            permitted = permit.isValid(now, delays.patience());
             renewal = permitted ? dueRenewal(now, boot) : null;
             if (permitted && !resting && proof != null) {
-                guard.tellOverdue(boot, LeaseSpans.interval(countedAtMost.orElse(lease)), patience);
+                guard.tellOverdue(boot, LeaseSpans.interval(countedAtMost.orElse(lease)), delays.neededLife());
             }
             next = lock != null ? nextPoll(now) : now.plus(IDLE);
         }
         if (renewal != null) {
             Background.run(LOG, "take note of a renewal of the leader lock",
-                    leases.renewLock(renewal.lease, renewal.flushed, renewal.life, delays.callTimeout())
-                    .exceptionally(failure -> new WriteResult.Unknown(failure.toString())).thenAccept(result -> renewed(renewal, result)));
+                    renewal.send(leases, delays).thenAccept(result -> renewed(renewal, result)));
         }
         return LeaseSpans.within(now.plus(RETRY_FLOOR), session.poll(now, permitted).filter(due -> due.isBefore(next)).orElse(next), now.plus(IDLE));
     }
@@ -390,7 +389,7 @@ public final class LeaderLockKeeper {
         return waits && signOfLife.isBefore(schedule.next()) ? signOfLife : schedule.next();
     }
 
-    private Renewal dueRenewal(Tick now, Tick boot) {
+    private LockRenewal dueRenewal(Tick now, Tick boot) {
         if (lock == null || resting || !(schedule.isDue(now) || needsLongerLife())) {
             return null;
         }
@@ -398,27 +397,29 @@ public final class LeaderLockKeeper {
         Duration counted = guard.covering(LeaseSpans.asked(lease, lenient.isPresent()), boot);
         askedLife = delays.life(lease);
         Duration life = askedLife.equals(lease) ? counted : LeaseSpans.longer(counted, askedLife);
-        return new Renewal(schedule, lock.lease(), flushed, counted, life, new Moment(now, gap.now(), boot));
+        return new LockRenewal(schedule, lock.lease(), flushed, counted, life, new Moment(now, gap.now(), boot));
     }
 
     private boolean needsLongerLife() {
         return delays.life(askedLife).compareTo(askedLife) > 0;
     }
 
-    private void renewed(Renewal renewal, WriteResult result) {
+    private void renewed(LockRenewal renewal, WriteResult result) {
+        LockHold.Expiry ifApplied = renewal.expiry(leases);
         boolean changed;
         boolean due;
         synchronized (this) {
-            if (lock == null || !schedule.equals(renewal.schedule)) {
+            if (lock == null || !schedule.equals(renewal.schedule())) {
                 return;
             }
             Tick now = ticker.now();
             Tick planned = schedule.next();
             if (result instanceof WriteResult.Applied) {
+                expiry = ifApplied;
                 changed = prove(renewal, now);
             } else if (result instanceof WriteResult.Rejected && !changesLease) {
                 if (result.equals(LeaseRenewals.LEASE_ENDED) && validUntil != null && proof != null) {
-                    fit.ended(now.since(proof.sent()), provenLease);
+                    delays.ended(now.since(proof.sent()), provenLease);
                 }
                 lost();
                 changed = true;
@@ -426,7 +427,7 @@ public final class LeaderLockKeeper {
                 // A rejection during a change of the lease: the loop has to learn the outcome.
                 changed = result instanceof WriteResult.Rejected;
                 if (!changed) {
-                    schedule.failed(renewal.sent.at);
+                    schedule.failed(renewal.sent().at);
                 }
             }
             due = schedule.next().isBefore(planned) || needsLongerLife();
@@ -440,24 +441,24 @@ public final class LeaderLockKeeper {
     }
 
     /** Takes over the time a successful renewal proves; true when the loop has been waiting for that. */
-    private boolean prove(Renewal renewal, Tick now) {
-        if (gap.hasGrownSince(renewal.sent.clockGap)) {
-            schedule.outdated(renewal.sent.at, now);
+    private boolean prove(LockRenewal renewal, Tick now) {
+        if (gap.hasGrownSince(renewal.sent().clockGap)) {
+            schedule.outdated(renewal.sent().at, now);
             return false;
         }
-        delays.answered(now.since(renewal.sent.at));
+        delays.answered(now.since(renewal.sent().at));
         if (validUntil != null && proof != null) {
-            fit.renewed(now.since(proof.sent()).minus(LeaseSpans.interval(lease)), now.since(renewal.sent.at));
+            delays.renewed(now.since(proof.sent()).minus(LeaseSpans.interval(lease)), now.since(renewal.sent().at));
         }
         boolean wasValid = validUntil != null && now.isBefore(validUntil);
-        prove(renewal.sent, leases.lasts(renewal.lease, renewal.counted));
-        if (lastRenewed == null || lastRenewed.at.isBefore(renewal.sent.at)) {
-            lastRenewed = renewal.sent;
+        prove(renewal.sent(), leases.lasts(renewal.lease(), renewal.counted()));
+        if (lastRenewed == null || lastRenewed.at.isBefore(renewal.sent().at)) {
+            lastRenewed = renewal.sent();
         }
         Duration interval = LeaseSpans.interval(countedAtMost.orElse(lease));
         schedule.succeeded(interval);
         if (validUntil.isBefore(now.plus(interval))) {
-            schedule.outdated(renewal.sent.at, now);
+            schedule.outdated(renewal.sent().at, now);
         }
         boolean awaited = awaitsProof || !wasValid;
         awaitsProof = false;
@@ -492,9 +493,5 @@ public final class LeaderLockKeeper {
 
     /** A moment on both clocks; {@code boot} is the suspend-aware one, never later than {@code at}. */
     public record Moment(Tick at, Duration clockGap, Tick boot) {
-    }
-
-    private record Renewal(RenewalSchedule schedule, LeaseId lease, Lsn flushed, Duration counted, Duration life,
-                           Moment sent) {
     }
 }

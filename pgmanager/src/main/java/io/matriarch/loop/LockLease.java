@@ -71,18 +71,15 @@ final class LockLease {
         if (change.filter(begun -> !mine.equals(Optional.of(begun.from))).isPresent()) {
             end();
         }
-        expiries.after(seen, keeper.lease()).ifPresent(keeper.fit()::expired);
+        expiries.after(seen, keeper.lease()).ifPresent(keeper.delays()::expired);
         LeaseFit.Fitted fitted = keeper.fit().fitted(seen.settings());
         Duration wanted = fitted.lease();
-        Duration longest = LeaseSpans.longest(seen.settings());
-        atomic = !longest.isZero();
+        atomic = !LeaseSpans.longest(seen.settings()).isZero();
         boolean differs = change.isEmpty() && mine.isPresent() && isOther(mine.get(), wanted) && isQuiet(seen);
         boolean valid = seen.lock().isValidAt(seen.now());
         boolean grows = differs && atomic && wanted.compareTo(keeper.reliedOn()) > 0
                 && (valid || !keeper.delays().lasting().isZero());
-        boolean stillNeeded = keeper.lease().compareTo(longest) <= 0
-                && keeper.delays().patience().compareTo(wanted) > 0;
-        boolean due = differs && valid && !stillNeeded;
+        boolean due = differs && valid;
         boolean begins = grows || (due && isWatchedForNoLonger(seen, mine.get(), wanted));
         if (begins) {
             tried = wanted;

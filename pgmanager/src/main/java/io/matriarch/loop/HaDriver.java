@@ -110,10 +110,12 @@ public final class HaDriver implements AutoCloseable {
     }
 
     private void runPeers() {
+        CollectionPauses pauses = new CollectionPauses(CollectionPauses::totalOfThisProcess, LOG);
         while (!closed) {
             Tick next;
             try {
                 next = loop.watchPeers(ticker.now());
+                pauses.check();
             } catch (RuntimeException e) {
                 LOG.error("Unexpected exception raised, please report it as a BUG", e);
                 next = ticker.now().plus(AFTER_A_BUG);

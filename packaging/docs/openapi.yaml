@@ -1030,6 +1030,12 @@ components:
         version: {type: string, description: The version of Matriarch.}
         leader_lease: {type: number, description: The length of this member's leader lease in seconds.}
         leader_lease_reason: {type: string, description: Why the lease was lengthened.}
+        failover_delay:
+          type: number
+          description: Only on the leader. The seconds until a failover begins if its machine is lost now.
+        failover_delay_max:
+          type: number
+          description: The same if only its agent fails, and the machine still answers.
         cpu_starved: {type: boolean, description: Present if the agent has lacked CPU in the last two minutes.}
         data_volume: {type: string, enum: [writable, full, hanging], description: Absent if unknown.}
         stalled_recently: {type: boolean, description: Present only if true.}

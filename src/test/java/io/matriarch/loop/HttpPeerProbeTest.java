@@ -40,6 +40,15 @@ class HttpPeerProbeTest {
     private static final Tick NOW = new Tick(5);
 
     @Test
+    void theDelayOfAFailoverGoesBeforeTheLease() {
+        String status = "{\"role\":\"primary\",\"matriarch\":{\"leader_lease\":2.5%s}}";
+        assertEquals(Optional.of(Duration.ofMillis(2500)),
+                PeerReports.parse(status.formatted(""), NOW).orElseThrow().leaderLease());
+        assertEquals(Optional.of(Duration.ofSeconds(10)),
+                PeerReports.parse(status.formatted(",\"failover_delay\":10"), NOW).orElseThrow().leaderLease());
+    }
+
+    @Test
     void aReplicaIsAsFarAsTheLaterOfReceivedAndReplayed() {
         PeerReport report = PeerReports.parse("{\"state\":\"running\",\"role\":\"replica\",\"xlog\":{"
                 + "\"received_location\":67108960,\"replayed_location\":67108864},\"timeline\":3,"
@@ -190,7 +199,11 @@ class HttpPeerProbeTest {
                 round.run();
             }
             assertEquals(Set.of(), probe.voting());
-            answers.countDown();
+            try (LogLines log = new LogLines("io.matriarch.loop")) { // these lines must not reach another test
+                answers.countDown();
+                log.await("does not vote", ":1}");
+                log.await("does not vote", ":2}");
+            }
         }
     }
 

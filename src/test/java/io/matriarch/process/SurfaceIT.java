@@ -238,6 +238,9 @@ class SurfaceIT {
             double started = samples.get("patroni_postmaster_start_time") * 1000;
             assertTrue(began <= started && started <= System.currentTimeMillis(), reply.text());
             assertEquals(leads, samples.get("matriarch_lease_remaining_seconds") > 0);
+            double delay = samples.get("matriarch_failover_delay_seconds");
+            assertEquals(leads, delay > 0);
+            assertTrue(samples.get("matriarch_failover_delay_max_seconds") >= delay, reply.text());
             assertTrue(samples.get("matriarch_decisions_total") > 3 && samples.get("matriarch_raft_term") >= 1, reply.text());
             assertEquals(1.0, samples.get("matriarch_raft_role"));
             checkByPrometheus(reply.text());

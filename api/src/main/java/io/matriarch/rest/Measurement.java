@@ -1,5 +1,6 @@
 package io.matriarch.rest;
 
+import io.matriarch.config.Internal;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,7 +26,14 @@ public record Measurement(Metric metric, Map<String, String> labels, double valu
                 "Remaining time of this member's leader lease, 0 without the lock."),
         LEADER_LEASE("matriarch_leader_lease_seconds", "gauge",
                 "How long the leader lock lasts without a renewal while this member holds it."),
-        /** Covers the last six hours. */
+        /** Add the time of the promotion, usually below a second. */
+        @Internal
+        FAILOVER_DELAY("matriarch_failover_delay_seconds", "gauge",
+                "The time until a failover begins if this member's machine is lost now, 0 without the lock."),
+        @Internal
+        FAILOVER_DELAY_MAX("matriarch_failover_delay_max_seconds", "gauge",
+                "The time until a failover begins if only this member's agent fails now, 0 without the lock."),
+        /** Covers the last six hours, or eight days if stalls recur. */
         WORST_STALL("matriarch_worst_stall_seconds", "gauge",
                 "The longest recent stall of this machine that delayed a renewal of the leader lock, 0 if there was no long stall."),
         TICK_AGE("matriarch_tick_age_seconds", "gauge", "Time since the last run of the HA loop."),

@@ -7,6 +7,7 @@ import io.matriarch.cluster.Sites;
 import io.matriarch.ha.ApplicationNames;
 import io.matriarch.ha.Closed;
 import io.matriarch.ha.Decision;
+import io.matriarch.ha.LockHold;
 import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.ScheduledRestart;
 import io.matriarch.ha.SlotReport;
@@ -95,6 +96,11 @@ public final class StatusDocument {
                 own.put("cpu_starved", true);
             }
         });
+        LockHold.Expiry expiry = status.map(known -> known.lock().expiry()).orElse(LockHold.Expiry.UNKNOWN);
+        if (!expiry.equals(LockHold.Expiry.UNKNOWN)) {
+            own.put("failover_delay", expiry.ifSilent().toMillis() / MILLIS);
+            own.put("failover_delay_max", expiry.atMost().toMillis() / MILLIS);
+        }
         StallReport stalls = status.map(known -> known.postgres().vitals().report()).orElse(StallReport.UNKNOWN);
         if (stalls.volume() != VolumeState.UNKNOWN) {
             own.put("data_volume", stalls.volume().wire());

@@ -90,6 +90,8 @@ final class Figures implements Function<RestApiConfig, List<Measurement>> {
         Duration left = status.lock().validUntil().filter(end -> status.isLeaderAt(now)).map(end -> end.since(now)).orElse(Duration.ZERO);
         all.add(Measurement.of(Metric.LEASE_REMAINING, left.toMillis() / MILLIS));
         all.add(Measurement.of(Metric.LEADER_LEASE, status.lease().lease().toMillis() / MILLIS));
+        all.add(Measurement.of(Metric.FAILOVER_DELAY, status.lock().expiry().ifSilent().toMillis() / MILLIS));
+        all.add(Measurement.of(Metric.FAILOVER_DELAY_MAX, status.lock().expiry().atMost().toMillis() / MILLIS));
         all.add(Measurement.of(Metric.WORST_STALL, status.lease().worst().map(stall -> stall.without().toMillis()).orElse(0L) / MILLIS));
         all.add(Measurement.of(Metric.TICK_AGE, Math.max(0, now.since(status.taken()).toMillis()) / MILLIS));
     }

@@ -67,8 +67,10 @@ public final class PeerReports {
         return new StallReport(VolumeState.ofWire(own.path("data_volume").asText()), own.path("stalled_recently").asBoolean(false));
     }
 
+    /** The holder of the lock knows for how long it outlasts its machine. Any other member tells what it would ask. */
     private static Optional<Duration> leaderLease(JsonNode root) {
-        double seconds = root.path("matriarch").path("leader_lease").asDouble(0);
+        JsonNode own = root.path("matriarch");
+        double seconds = own.path("failover_delay").asDouble(own.path("leader_lease").asDouble(0));
         return seconds > 0 ? Optional.of(Duration.ofMillis(Math.round(seconds * MILLIS))) : Optional.empty();
     }
 

@@ -54,6 +54,8 @@ class MessagesTest {
         Answer.Done done = (Answer.Done) Answer.decode(new Answer.Done(7, new byte[] {1, 2}).encode());
         assertEquals(7, done.index());
         assertArrayEquals(new byte[] {1, 2}, done.reply());
+        Answer.Forwarded forwarded = (Answer.Forwarded) Answer.decode(new Answer.Forwarded(done).encode());
+        assertArrayEquals(done.encode(), forwarded.done().encode());
     }
 
     @Test

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 class ProposerTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Answer DONE = new Answer.Done(42, StoreMachine.Reply.of(new Result.BarrierResult(7)).encode());
+    private static final Answer.Done DONE =
+            new Answer.Done(42, StoreMachine.Reply.of(new Result.BarrierResult(7)).encode());
+    private static final Answer FORWARDED = new Answer.Forwarded(DONE);
 
     private final Threads threads = new Threads();
     private final Map<String, Target> targets = new LinkedHashMap<>();
@@ -134,7 +136,7 @@ class ProposerTest {
         cutOff = "a";
         Fake a = target("a", call -> new CompletableFuture<>());
         leader = Optional.of(a);
-        Relay b = relay("b", now(DONE), new Answer.NotLeader(Optional.of(a.address())));
+        Relay b = relay("b", now(FORWARDED), new Answer.NotLeader(Optional.of(a.address())));
         committed(propose(PATIENCE));
         assertEquals(a.calls.get(0), b.forwarded.get(0));
         assertEquals(Optional.of(b.address()), proposer.relay());
@@ -144,7 +146,7 @@ class ProposerTest {
 
     @Test
     void nothingIsForwardedToASlowLeaderEvenIfItIsNotHeard() {
-        Relay b = relay("b", now(DONE), new Answer.NotLeader(Optional.of(new HostPort("a", 1))));
+        Relay b = relay("b", now(FORWARDED), new Answer.NotLeader(Optional.of(new HostPort("a", 1))));
         target("a", call -> new CompletableFuture<Answer>().completeOnTimeout(DONE, 1_000, TimeUnit.MILLISECONDS));
         committed(propose(PATIENCE));
         assertEquals(List.of(), b.forwarded);
@@ -158,6 +160,15 @@ class ProposerTest {
         Relay b = relay("b", new CompletableFuture<>(), DONE);
         committed(propose(PATIENCE));
         assertEquals(1, b.forwarded.size());
+    }
+
+    @Test
+    void theSuccessorOfALostLeaderIsNoRelay() {
+        cutOff = "a";
+        relay("b", now(DONE), new Answer.NotLeader(Optional.of(new HostPort("a", 1))));
+        target("a", call -> now(new Answer.Failed("not reachable")));
+        committed(propose(PATIENCE));
+        assertEquals(Optional.empty(), proposer.relay());
     }
 
     @Test

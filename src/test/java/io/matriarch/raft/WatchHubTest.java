@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.dcs.ReplicatedStore;
+import io.matriarch.store.Applied;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.store.Event;
@@ -212,6 +213,24 @@ class WatchHubTest {
         long mine = put("a/1");
         seen.await(mine);
         assertEquals(List.of(), seen.compacted);
+    }
+
+    @Test
+    void whatCameFromAnotherPeerIsNotToldAgainWhenThisOneCatchesUp() {
+        Seen seen = watch("a/", 0);
+        CompletableFuture<WatchBatch> ofOther = hub.once(Bytes.of("a/1"), Bytes.EMPTY, 0, TestPeers.LONG);
+        assertEquals(1, hub.lasting().size(), "two stale peers would relay each other's questions without end");
+        WatchHub.Feed feed = hub.lasting().iterator().next();
+        Applied ahead = new Store(StoreLimits.STANDARD)
+                .apply(1, 0, new Command.Put(Bytes.of("a/1"), Bytes.of("v"), 0, false));
+        long relayed = feed.rest().next();
+        feed.changed(relayed, ahead.events());
+        assertEquals(List.of(relayed), seen.revisions);
+        assertEquals(relayed, put("a/1"));
+        long next = put("a/2");
+        seen.await(next);
+        assertEquals(List.of(relayed, next), seen.revisions);
+        assertEquals(ahead.events(), ofOther.join().events());
     }
 
     private Seen watch(String prefix, long start) {

@@ -10,6 +10,10 @@ sealed interface Answer {
     record Done(long index, byte[] reply) implements Answer {
     }
 
+    /** Done by the Raft leader to which this peer was asked to forward the call. Older versions never ask. */
+    record Forwarded(Done done) implements Answer {
+    }
+
     /** Somebody else leads, perhaps the one named. */
     record NotLeader(Optional<HostPort> leader) implements Answer {
     }
@@ -33,6 +37,8 @@ sealed interface Answer {
             out.u8(2).text(busy.why());
         } else if (this instanceof Failed failed) {
             out.u8(3).text(failed.why());
+        } else if (this instanceof Forwarded forwarded) {
+            out.u8(4).i64(forwarded.done().index()).bytes(forwarded.done().reply());
         }
         return out.done();
     }
@@ -44,6 +50,7 @@ sealed interface Answer {
             case 1 -> new NotLeader(in.flag() ? Optional.of(in.address()) : Optional.empty());
             case 2 -> new NotReady(in.text());
             case 3 -> new Failed(in.text());
+            case 4 -> new Forwarded(new Done(in.i64(), in.bytes()));
             default -> throw new IllegalArgumentException("unknown answer");
         };
     }

@@ -82,7 +82,8 @@ final class PeerCalls implements PeerEndpoint.Calls {
         if (rest.more()) {
             HostPort leader = rest.address();
             if (route.hearsLeader() && server.leader().equals(Optional.of(leader))) {
-                return route.at(leader).propose(call, rest.patience());
+                return route.at(leader).propose(call, rest.patience())
+                        .thenApply(answer -> answer instanceof Answer.Done done ? new Answer.Forwarded(done) : answer);
             }
         }
         return server.submit(call);

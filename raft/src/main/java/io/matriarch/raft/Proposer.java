@@ -61,7 +61,7 @@ final class Proposer implements AutoCloseable {
     private int inFlight;
     private int urgent;
     private volatile Target lastGood;
-    /** The Raft leader that was last heard, or named by a peer. */
+    /** The Raft leader that was last heard, took a call, or was named by a peer. */
     private volatile HostPort lastLeader;
     private volatile boolean closed;
 
@@ -272,13 +272,20 @@ final class Proposer implements AutoCloseable {
 
         private void answered(int mine, Target target, Answer answer) {
             if (answer instanceof Answer.Done done) {
-                lastGood = target;
-                end(new Fate.Committed(done.index(), StoreMachine.Reply.decode(done.reply())));
+                lastLeader = target.address();
+                committed(target, done);
+            } else if (answer instanceof Answer.Forwarded forwarded) {
+                committed(target, forwarded.done());
             } else if (refused(mine, target, answer)) {
                 next(mine);
             } else {
                 later();
             }
+        }
+
+        private void committed(Target target, Answer.Done done) {
+            lastGood = target;
+            end(new Fate.Committed(done.index(), StoreMachine.Reply.decode(done.reply())));
         }
 
         /** Returns whether to go on at once. Only the first redirections are, since two peers may name each other. */

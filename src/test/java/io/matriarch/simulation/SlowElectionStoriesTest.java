@@ -80,7 +80,7 @@ class SlowElectionStoriesTest {
             voter.answers().slow(LONG, LONG);
             long asked = story.world().now();
             long ttl = story.world().options().settings().ttl();
-            story.until("the release", ttl + 2, () -> count(story, Rule.RELEASE_WITHOUT_VOTES) > 0);
+            story.until("the release", ttl + 2.0, () -> count(story, Rule.RELEASE_WITHOUT_VOTES) > 0);
             assertTrue(story.world().now() - asked >= (ttl - 1) * SECOND, story::journal);
         }
     }

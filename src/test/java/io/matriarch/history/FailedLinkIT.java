@@ -28,9 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,15 +42,15 @@ class FailedLinkIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
-    private static NamespaceNetwork network;
-    private static StoreCluster cluster;
-
+    private NamespaceNetwork network;
+    private StoreCluster cluster;
     private int leader;
     private int apart;
     private int third;
 
-    @BeforeAll
-    static void start(@TempDir Path dir) throws Exception {
+    /** Connections that an earlier fault has damaged would break during the next one, and cause an election. */
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
         Program.require(ServerAccount.isRoot() && Program.IP.find().isPresent() && Program.NFT.find().isPresent(),
                 "root, ip and nft", "iproute2 nftables");
         network = NamespaceNetwork.create(StoreCluster.SIZE);
@@ -61,16 +59,6 @@ class FailedLinkIT {
         }
         cluster = new StoreCluster(network, dir);
         cluster.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        Optional.ofNullable(cluster).ifPresent(StoreCluster::close);
-        Optional.ofNullable(network).ifPresent(NamespaceNetwork::close);
-    }
-
-    @BeforeEach
-    void findLeader() throws InterruptedException {
         cluster.awaitHealthy();
         leader = cluster.leader();
         apart = (leader + 1) % StoreCluster.SIZE;
@@ -78,7 +66,12 @@ class FailedLinkIT {
     }
 
     @AfterEach
-    void heal() throws Exception {
+    void stop() {
+        Optional.ofNullable(cluster).ifPresent(StoreCluster::close);
+        Optional.ofNullable(network).ifPresent(NamespaceNetwork::close);
+    }
+
+    private void heal() throws Exception {
         network.unblock();
         nft(leader, "flush ruleset");
     }
@@ -99,7 +92,7 @@ class FailedLinkIT {
     void aProcessWithoutAPeerKeepsTheStore() throws Exception {
         filterLeadersPort("ip saddr != " + network.host(third), "drop");
         network.block(leader, apart);
-        List<HostPort> peers = Stream.of(leader, apart, third).map(FailedLinkIT::peer).toList();
+        List<HostPort> peers = Stream.of(leader, apart, third).map(this::peer).toList();
         try (RemoteStore store = RemoteStore.connect(peers, "etcd-cluster");
              RemoteStore hasty = RemoteStore.connectInHaste(peers, "etcd-cluster", Optional.empty())) {
             writeAndRead(store, Bytes.of("usual"));
@@ -169,15 +162,15 @@ class FailedLinkIT {
         return "{\"key\":\"" + GatewayClient.encode(key) + "\"}";
     }
 
-    private static long put(int member, String key) throws InterruptedException {
+    private long put(int member, String key) throws InterruptedException {
         return call(member, "/v3/kv/put", key(key)).path("header").path("revision").asLong();
     }
 
-    private static JsonNode call(int member, String path, String body) throws InterruptedException {
+    private JsonNode call(int member, String path, String body) throws InterruptedException {
         return StoreCluster.awaitAnswer(path + " at m" + member, () -> cluster.ask(member, path, body));
     }
 
-    private static HostPort peer(int member) {
+    private HostPort peer(int member) {
         return HostPort.parse(cluster.member(member).peerUrl().substring("http://".length()), 0);
     }
 
@@ -186,7 +179,7 @@ class FailedLinkIT {
                 + "add rule ip link calls " + sender + " tcp dport " + peer(leader).port() + " " + verdict);
     }
 
-    private static void nft(int member, String rules) throws Exception {
+    private void nft(int member, String rules) throws Exception {
         List<String> command = new ArrayList<>(network.prefix(member));
         command.addAll(List.of("nft", rules));
         assertEquals(0, new ProcessBuilder(command).inheritIO().start().waitFor(), rules);

@@ -545,7 +545,7 @@ paths:
     post:
       tags: [Internal]
       x-internal: true
-      summary: Promise the leader not to join a leader race for ttl
+      summary: Promise the leader not to join a leader race for a time
       security: [{basic: []}]
       requestBody:
         required: true
@@ -563,7 +563,7 @@ paths:
           description: This member is a leader itself, or an internal error occurred.
           content: {text/html: {schema: {type: string}}}
         '502':
-          description: Failsafe mode is disabled.
+          description: Failsafe mode is disabled, or the embedded store does not list a lease of this leader.
           content: {text/html: {schema: {type: string}}}
         '503': {$ref: '#/components/responses/Unavailable'}
   /cut:
@@ -1196,6 +1196,7 @@ components:
       properties:
         name: {type: string}
         ttl: {type: number}
+        lease_ms: {type: integer, description: For how long the leader counts on the promise. Overrides `ttl`.}
         slots: {type: object, additionalProperties: {type: integer}}
     CutRequest:
       type: object

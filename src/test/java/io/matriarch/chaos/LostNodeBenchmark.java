@@ -43,7 +43,7 @@ class LostNodeBenchmark {
         /** Returns the seconds within which writes are to return. */
         double goal(double lease) {
             return switch (this) {
-                case OVERLOAD_3S, FAILSAFE -> lease + 3;
+                case OVERLOAD_3S -> lease + 3;
                 case STARVED_STANDBYS -> lease + 15;
                 default -> 4;
             };

@@ -19,7 +19,7 @@ class KeysPageTest {
             "(backup|console|etcd_adapter|guard|other_site|router|site)(\\..*)?",
             "bootstrap\\.from_backup(\\..*)?",
             "crash_handover_threshold|manage_synchronized_standby_slots|maximum_lag_counts_unconfirmed_wal",
-            "strict_guard_deadline|accepted_findings|(max_)?leader_lease",
+            "strict_guard_deadline|accepted_findings|failsafe_removed_members|(max_)?leader_lease",
             "primary_stall_timeout|synchronous_cross_site|synchronous_private_names",
             "postgresql\\.(environment|pg_hba_secrets)|restapi\\.authenticate_reads|.*\\.(next|previous)_password",
             "raft\\.(allowed_names|cafile|certfile|group|keyfile(_password)?|(max_)?leader_lease|leave_on_stop|role)"));

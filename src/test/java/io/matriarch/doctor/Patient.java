@@ -79,6 +79,7 @@ final class Patient {
     Optional<Lsn> confirmed = Optional.empty();
     Optional<SyncState> sync = Optional.empty();
     List<String> retainedSlots = List.of();
+    Map<String, String> failsafe = Map.of();
     Optional<BackupState> backup = Optional.empty();
     Optional<RestoreOperation> operation = Optional.empty();
 
@@ -223,7 +224,7 @@ final class Patient {
                 Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), history,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots).withConfirmed(confirmed),
-                sync, Map.of(), Optional.empty(), BackupSamples.key(backup),
+                sync, failsafe, Optional.empty(), BackupSamples.key(backup),
                 BackupSamples.key(operation), Versioned.absent(), operations,
                 new Versioned<>(Optional.of(logicalSlots), new Revision(4)));
         Map<MemberName, MemberFacts> known = new TreeMap<>();

@@ -42,6 +42,14 @@ class FailsafePromiseTest {
     }
 
     @Test
+    void aShorterPromiseDoesNotEndALongerOne() {
+        assertTrue(promise.give(B, Map.of(), TTL, () -> false));
+        assertTrue(promise.give(B, Map.of(), Duration.ofSeconds(1), () -> false));
+        assertEquals(Optional.of(clock.now().plus(TTL)), promise.close());
+        assertFalse(promise.give(B, Map.of(), TTL, () -> false), "the agent is ending");
+    }
+
+    @Test
     void whoHoldsOrMayGetTheLockPromisesNothing() {
         assertFalse(promise.give(B, Map.of(), TTL, () -> true));
         assertTrue(promise.mayTry(TTL));

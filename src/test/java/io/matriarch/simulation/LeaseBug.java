@@ -51,6 +51,20 @@ enum LeaseBug implements Defect {
         }
     },
 
+    /** In failsafe mode, a promise ends while the primary still counts on it. */
+    PROMISE_ENDS_TOO_EARLY(OneValidHold.class, Set.of(Fault.LOSS)) {
+        @Override
+        public Duration promised(Duration asked, Host host) {
+            return asked.dividedBy(10);
+        }
+
+        @Override
+        public Options soundOptions(long seed) {
+            return super.soundOptions(seed).with(Set.of(Fault.LOSS, Fault.ISOLATION))
+                    .failsafe(Options.Failsafe.EMBEDDED);
+        }
+    },
+
     /** Renewals say how long the lease is: after a longer one comes a shorter one, and the holder counts by the former. */
     RENEWALS_CHANGE_THE_LEASE(OneWriter.class, Set.of(Fault.ISOLATION)) {
         @Override

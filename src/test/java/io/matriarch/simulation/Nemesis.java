@@ -63,6 +63,7 @@ final class Nemesis {
         world.journal().happened("everything is healed");
         world.network().restoreAll();
         world.raft().loss(0);
+        world.raft().unblock();
         world.operations().slowDown(1);
         for (Host host : world.hosts()) {
             host.server().ifPresent(world.operations().streaming()::usualLag);
@@ -248,8 +249,7 @@ final class Nemesis {
             case ONE_WAY_CUT -> cutOneWay(anyHost(), anyHost(), time);
             case SPLIT -> split(time);
             case RAFT_LEADER_CHANGE -> world.raft().changeLeader();
-            case LOSS -> forAWhile(time, () -> world.raft().loss(world.options().settings().failsafe() ? 1 : chance.between(0.02, 0.5)),
-                    () -> world.raft().loss(world.options().store().loss()));
+            case LOSS -> disturbStore(time);
             case SLOW_NETWORK -> forAWhile(time, () -> world.network().slowDown(chance.between(2.0, 40.0)),
                     () -> world.network().slowDown(1));
             case WALL_JUMP -> anyHost().machine().clock().setWall(chance.between(-86_400_000L, 86_400_000L));
@@ -258,6 +258,18 @@ final class Nemesis {
                     () -> world.operations().slowDown(1));
             default -> throw new IllegalArgumentException(fault.name());
         }
+    }
+
+    private void disturbStore(long time) {
+        Options.Settings settings = world.options().settings();
+        if (settings.failsafeWith() == Options.Failsafe.EMBEDDED && chance.happens(0.5)) {
+            Host host = anyDatabase();
+            world.journal().happened("the Raft port of " + host.name() + " is blocked for " + time / MILLI + " ms");
+            forAWhile(time, () -> world.raft().block(host.machine()), world.raft()::unblock);
+            return;
+        }
+        forAWhile(time, () -> world.raft().loss(settings.failsafe() ? 1 : chance.between(0.02, 0.5)),
+                () -> world.raft().loss(world.options().store().loss()));
     }
 
     private void delayReplication(PgServer replica, long time) {

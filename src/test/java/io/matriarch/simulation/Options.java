@@ -61,17 +61,20 @@ record Options(int databases, int witnesses, double drift, long delay, Set<Fault
     /**
      * The cluster's settings, in seconds and bytes.
      *
-     * @param failsafe the store is an external one, which is away at times and gives leases of {@code ttl}; the primary leads
-     *                 on without it as long as all others agree
+     * @param failsafeWith the store is away at times, and the primary leads on without it as long as all others agree
      * @param leaseFits whether the lease of the leader lock gets longer on a machine that stood still
      */
     record Settings(int ttl, int loopWait, int retryTimeout, double leaderLease, long maximumLag, boolean slots,
-                    SyncSettings sync, Limits limits, boolean failsafe, boolean leaseFits) {
+                    SyncSettings sync, Limits limits, Failsafe failsafeWith, boolean leaseFits) {
 
         static final double LONGEST_LEASE = 30;
 
         Settings {
-            leaderLease = failsafe ? ttl : leaderLease;
+            leaderLease = failsafeWith == Failsafe.ETCD ? ttl : leaderLease;
+        }
+
+        boolean failsafe() {
+            return failsafeWith != Failsafe.OFF;
         }
 
         /** The longest that the lease of the leader lock may be. */
@@ -79,6 +82,9 @@ record Options(int databases, int witnesses, double drift, long delay, Set<Fault
             return leaseFits ? Math.max(leaderLease, LONGEST_LEASE) : leaderLease;
         }
     }
+
+    /** The store with which failsafe mode is on. Etcd gives leases of {@code ttl}. */
+    enum Failsafe { OFF, ETCD, EMBEDDED }
 
     int machines() {
         return databases + witnesses;
@@ -130,7 +136,11 @@ record Options(int databases, int witnesses, double drift, long delay, Set<Fault
         int retry = plain ? 10 : (int) chance.between(3, 10);
         return new Settings(Math.max(30, loopWait + 2 * retry), loopWait, retry, plain ? 2.5 : 2 + chance.between(0, 2.0),
                 chance.oneOf(List.of(1_048_576L, 1_048_576L, 65_536L, 16L << 20)), chance.happens(0.8),
-                chance.oneOf(MODES), limits(chance), chance.happens(0.2), leaseFits);
+                chance.oneOf(MODES), limits(chance), failsafe(chance), leaseFits);
+    }
+
+    private static Failsafe failsafe(Chance chance) {
+        return chance.happens(0.2) ? chance.oneOf(List.of(Failsafe.ETCD, Failsafe.EMBEDDED)) : Failsafe.OFF;
     }
 
     /** Half of the seeds have none. */
@@ -160,11 +170,16 @@ record Options(int databases, int witnesses, double drift, long delay, Set<Fault
     Options with(SyncSettings sync) {
         Settings s = settings;
         return new Options(databases, witnesses, drift, delay, faults, faultEvery, writeEvery, store, server,
-                new Settings(s.ttl, s.loopWait, s.retryTimeout, s.leaderLease, s.maximumLag, s.slots, sync, Limits.NONE, s.failsafe, s.leaseFits), members);
+                new Settings(s.ttl, s.loopWait, s.retryTimeout, s.leaderLease, s.maximumLag, s.slots, sync, Limits.NONE,
+                        s.failsafeWith, s.leaseFits), members);
     }
 
-    /** The failsafe mode is on, or off. */
+    /** The failsafe mode is on with etcd, or off. */
     Options failsafe(boolean on) {
+        return failsafe(on ? Failsafe.ETCD : Failsafe.OFF);
+    }
+
+    Options failsafe(Failsafe on) {
         Settings s = settings;
         return new Options(databases, witnesses, drift, delay, faults, faultEvery, writeEvery, store, server,
                 new Settings(s.ttl, s.loopWait, s.retryTimeout, s.leaderLease, s.maximumLag, s.slots, s.sync, s.limits, on, s.leaseFits), members);
@@ -174,7 +189,8 @@ record Options(int databases, int witnesses, double drift, long delay, Set<Fault
     Options fitting() {
         Settings s = settings;
         return new Options(databases, witnesses, drift, delay, faults, faultEvery, writeEvery, store, server,
-                new Settings(s.ttl, s.loopWait, s.retryTimeout, s.leaderLease, s.maximumLag, s.slots, s.sync, s.limits, false, true), members);
+                new Settings(s.ttl, s.loopWait, s.retryTimeout, s.leaderLease, s.maximumLag, s.slots, s.sync, s.limits,
+                        Failsafe.OFF, true), members);
     }
 
     Options with(Server other) {
@@ -189,7 +205,8 @@ record Options(int databases, int witnesses, double drift, long delay, Set<Fault
     static Options quiet() {
         return new Options(3, 0, 0.01, MILLI, EnumSet.noneOf(Fault.class), 3_600 * SECOND, 100 * MILLI,
                 new Store(0, 0, 700 * MILLI, 1_700 * MILLI, 2 * MILLI, 5 * MILLI, false, 1.0),
-                new Server(5 * MILLI, 200 * MILLI, 800 * MILLI, 0, true), new Settings(30, 10, 10, 2.5, 1_048_576, true, SyncSettings.OFF, Limits.NONE, false, false),
+                new Server(5 * MILLI, 200 * MILLI, 800 * MILLI, 0, true),
+                new Settings(30, 10, 10, 2.5, 1_048_576, true, SyncSettings.OFF, Limits.NONE, Failsafe.OFF, false),
                 Members.PLAIN);
     }
 

@@ -48,6 +48,7 @@ class PlantedBugsTest {
             Map.entry("LSN_COMPARED_BEFORE_THE_CUT", 19),
             Map.entry("PERMIT_OLDER_THAN_A_STALL", 128),
             Map.entry("POSITIONS_NOT_COMPARED", 35),
+            Map.entry("PROMISE_ENDS_TOO_EARLY", 10),
             Map.entry("PUBLISHED_POSITION_IS_THE_END_OF_WAL", 2),
             Map.entry("RENEWALS_CHANGE_THE_LEASE", 2),
             Map.entry("SHORTER_LEASE_THAN_THE_GUARD_RELIES_ON", 7),

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One incarnation of an agent: the real loop, keeper and rules over simulated ports, driven by events. */
 final class SimulatedAgent {
@@ -78,6 +79,11 @@ final class SimulatedAgent {
             public Optional<ClusterView> view(Duration maximumAge, Duration timeout) {
                 // whoever is asked for a vote looks at the newest state of the store
                 return super.view(demand.isPresent() ? Duration.ZERO : maximumAge, timeout);
+            }
+
+            @Override
+            public Map<MemberName, String> sharedEvents(Duration timeout) {
+                return world.databases().stream().collect(Collectors.toMap(Host::name, member -> "[]"));
             }
         }, store, host);
         Ticker ticker = machine::now;
@@ -176,8 +182,9 @@ final class SimulatedAgent {
     }
 
     /** One that leads without the store asks for the promise not to take the lock. */
-    boolean promises(MemberName leader) {
-        return loop.control().failsafe(leader, Map.of(), Duration.ZERO) == AgentControl.FailsafeAnswer.PROMISED;
+    boolean promises(MemberName leader, Duration lease) {
+        Duration asked = world.variation().promised(lease, host);
+        return loop.control().failsafe(leader, Map.of(), asked) == AgentControl.FailsafeAnswer.PROMISED;
     }
 
     boolean reconnects(MemberName leader) {
@@ -224,7 +231,7 @@ final class SimulatedAgent {
 
     private Decision decide(Observation seen) {
         OperatorIntent intent = new OperatorIntent(seen.intent().shutdown(), restart, reinitialize,
-                seen.intent().reload(), demand.map(CutDemand::request))
+                seen.intent().reload(), demand.map(CutDemand::request), seen.intent().promise())
                 .withScheduledRestart(seen.intent().scheduledRestart());
         intent = seen.intent().leaves() ? intent.leaving() : intent;
         Observation asked = new Observation(seen.now(), seen.wall(), seen.cluster(), seen.lock(), seen.postgres(),

@@ -31,6 +31,7 @@ final class SimulatedPeers implements PeerProbe {
 
     private static final long WELCOME = 100 * Options.MILLI;
     private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Pattern LEASE = Pattern.compile("\"lease_ms\":(\\d+)");
     private static final Pattern WAIT = Pattern.compile("\\bwait=(\\d+)");
     private static final Duration LATEST = Duration.ofSeconds(15);
     private static final long VOTER_ACCEPTS = 600 * Options.MILLI;
@@ -185,22 +186,30 @@ final class SimulatedPeers implements PeerProbe {
 
     @Override
     public Map<MemberName, Lsn> failsafe(Map<MemberName, String> apiUrls, String question, Duration patience) {
+        CompletableFuture<Map<MemberName, Lsn>> all = new CompletableFuture<>();
+        failsafe(apiUrls, question, patience, all::complete);
+        me.await(me.clock().toReal(patience.toNanos()), all);
+        return all.getNow(Map.of());
+    }
+
+    @Override
+    public void failsafe(Map<MemberName, String> apiUrls, String question, Duration patience,
+                         Consumer<Map<MemberName, Lsn>> then) {
+        Matcher field = LEASE.matcher(question);
+        Duration lease = Duration.ofMillis(field.find() ? Long.parseLong(field.group(1)) : 0);
         Map<MemberName, Lsn> promised = new TreeMap<>();
-        CompletableFuture<Boolean> all = new CompletableFuture<>();
         apiUrls.forEach((name, url) -> {
             Host host = byAddress.get(URI.create(url).getHost());
             if (network.isUp(me.id(), host.id())) {
-                host.machine().onAgent(wayTo(host), () ->
-                        host.agent().filter(agent -> agent.promises(me.name())).ifPresent(agent -> answer(host, () -> {
+                host.machine().onAgent(wayTo(host), () -> host.agent().filter(agent -> agent.promises(me.name(), lease))
+                        .ifPresent(agent -> answer(host, () -> {
                             promised.put(name, Lsn.ZERO);
                             if (promised.size() == apiUrls.size()) {
-                                all.complete(true);
+                                then.accept(promised);
                             }
                         })));
             }
         });
-        me.await(me.clock().toReal(patience.toNanos()), all);
-        return Map.copyOf(promised);
     }
 
     @Override

@@ -30,6 +30,7 @@ final class SimulatedRaft {
     private final Chance chance;
     private final Options.Store options;
     private final List<RaftPeer> peers = new ArrayList<>();
+    private final List<Machine> blocked = new ArrayList<>();
     private final List<LogEntry> log = new ArrayList<>();
     private final Set<Command> expiring = new HashSet<>();
     private BiConsumer<LogEntry, Applied> onCommit = (entry, applied) -> { };
@@ -103,7 +104,19 @@ final class SimulatedRaft {
     }
 
     private boolean reaches(Machine a, Machine b) {
-        return network.isUpBothWays(a.id(), b.id());
+        boolean isBlocked = a != b && (blocked.contains(a) || blocked.contains(b));
+        return !isBlocked && network.isUpBothWays(a.id(), b.id());
+    }
+
+    /** Drops the traffic of one machine's Raft port, and no other. */
+    void block(Machine machine) {
+        blocked.add(machine);
+        topologyChanged();
+    }
+
+    void unblock() {
+        blocked.clear();
+        topologyChanged();
     }
 
     private boolean hasMajority(RaftPeer candidate) {

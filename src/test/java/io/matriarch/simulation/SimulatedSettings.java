@@ -69,8 +69,10 @@ final class SimulatedSettings implements SettingsSource {
             settings.site = Optional.ofNullable((String) tags.get(Sites.FIELD));
             settings.callbacks = config.get("postgresql") instanceof Map<?, ?> keys && keys.containsKey("callbacks");
             settings.failsafe = options.failsafe();
-            settings.maxLeaderLease = Duration.ofMillis((long) (options.longestLease() * 1_000));
-            leaseKeys(LeaseKeys.in(config), settings);
+            if (options.failsafeWith() != Options.Failsafe.ETCD) {
+                settings.maxLeaderLease = Duration.ofMillis((long) (options.longestLease() * 1_000));
+                leaseKeys(LeaseKeys.in(config), settings);
+            }
             settings.slots = SlotSettings.of(config);
             settings.limits = options.limits().withFounders(listed);
         });

@@ -5,6 +5,7 @@ import io.matriarch.ha.Decision;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.Postgres;
+import java.time.Duration;
 import java.util.function.Function;
 
 /** Where a defect can be planted: what an agent is built of may be wrapped, its decisions may be changed. */
@@ -16,6 +17,11 @@ interface Variation {
     /** @param deadline of the guard that an agent finds when it starts */
     default Tick guardedUntil(Tick deadline) {
         return deadline;
+    }
+
+    /** Returns the time for which an agent hears that it is asked for a promise. */
+    default Duration promised(Duration asked, Host host) {
+        return asked;
     }
 
     default Dcs dcs(Dcs real, SimulatedStore store, Host host) {

@@ -106,7 +106,10 @@ final class PostgresEndpoints {
             return Reply.text(400, "name is needed");
         }
         long ttl = body.get("ttl") instanceof Number seconds ? Math.min(LONGEST_TTL, seconds.longValue()) : 0;
-        return switch (control.failsafe(new MemberName(name), positions(body.get("slots")), Duration.ofSeconds(Math.max(0, ttl)))) {
+        Duration lasting = body.get("lease_ms") instanceof Number millis
+                ? Duration.ofMillis(Math.max(0, Math.min(LONGEST_TTL * 1000, millis.longValue())))
+                : Duration.ofSeconds(Math.max(0, ttl));
+        return switch (control.failsafe(new MemberName(name), positions(body.get("slots")), lasting)) {
             case OFF -> Reply.errorPage(502, "Bad Gateway", "failsafe mode is disabled");
             case LEADING -> Reply.text(500, "Running as a leader");
             case PROMISED -> status().postgres().position().isKnown() ? Reply.text(200, "Accepted")

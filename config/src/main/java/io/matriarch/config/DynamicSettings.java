@@ -51,6 +51,7 @@ final class DynamicSettings {
         LeaseKeys.check(section, Duration.ofSeconds(ttl));
         section.flag("manage_synchronized_standby_slots", false);
         section.lists().texts("accepted_findings");
+        section.lists().texts("failsafe_removed_members");
         synchronousMode();
         syncPlacement();
         memberSlotsTtl();

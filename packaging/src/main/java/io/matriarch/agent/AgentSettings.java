@@ -87,7 +87,6 @@ final class AgentSettings implements SettingsSource {
     public HaSettings settings(Map<String, Object> dynamicConfig) {
         if (merged == null || !dynamicConfig.equals(mergedWith)) {
             mergedWith = dynamicConfig;
-            NotYet.inDynamic(dynamicConfig, config.raft().isPresent()).forEach(LOG::warn);
             DynamicCheck.remarks(dynamicConfig).forEach(remark -> LOG.warn("The dynamic configuration: {}", remark));
             merged = SettingsMerge.of(config, dynamicConfig.isEmpty() ? lastLeaseKeys : dynamicConfig);
             card = null;

@@ -203,6 +203,7 @@ public enum Check {
     /**
      * Warning: The agent would report a problem in its file at startup, the dynamic configuration has ignored
      * settings, or PostgreSQL rejects a parameter. The lease keys are ignored with an external etcd, and before 0.5.0.
+     * With the embedded store, {@code failsafe_mode} is ignored while a member is absent or older than 0.5.0.
      */
     CONFIG_IGNORED,
     /**

@@ -50,6 +50,7 @@ final class FailoverChecks {
             }
         }
         replay(cluster, found);
+        FailsafeChecks.look(cluster, found);
     }
 
     /** Predicts the loss of the leader, if only these members answer. */

@@ -110,7 +110,9 @@ final class LeaderRace {
         if (!slow.isEmpty()) {
             return f.decide(Rule.RACE_AWAITS_ANSWERS, "waiting for the answers of " + slow + ", which were alive a moment ago", Facts.SOON);
         }
-        if (f.seen().intent().promise().isPresent() && !haveAllOfFailsafeAnswered(f, view, answers.get())) {
+        // With the embedded store the wait is short, so no answer replaces it.
+        boolean isExcused = !FailsafeList.isEmbedded(f.settings()) && haveAllOfFailsafeAnswered(f, view, answers.get());
+        if (f.seen().intent().promise().isPresent() && !isExcused) {
             return used.decide(Rule.FAILSAFE_PROMISED, "waiting for the members of the failsafe mode, one of which may lead"
                     + " without the store", Facts.SOON);
         }
@@ -217,7 +219,11 @@ final class LeaderRace {
                     + "), a secondary, and following a leader (" + leader.get() + ")", Facts.CALM));
         }
         boolean wanted = view.failover().filter(r -> Switchover.isNamed(r) && !Switchover.isAhead(f, r)).isPresent();
-        boolean stranger = !wanted && f.settings().failsafe() && !view.failsafe().isEmpty() && !view.failsafe().containsKey(f.me().value());
+        // With the embedded store, an operator also has to turn the mode off: the primary may be alive.
+        boolean listApplies = FailsafeList.isEmbedded(f.settings())
+                ? !FailsafeList.leaseOfOthers(view, f.me()).isZero() && (!wanted || f.settings().failsafe())
+                : !wanted && f.settings().failsafe() && !view.failsafe().isEmpty();
+        boolean stranger = listApplies && !view.failsafe().containsKey(f.me().value());
         return stranger ? Optional.of(f.decide(Rule.RACE_NOT_ALLOWED,
                 "following a different leader because i am not the healthiest node", Facts.CALM)) : Optional.empty();
     }

@@ -128,7 +128,8 @@ final class PrimaryDuties {
     private static void failsafe(Facts f, ClusterView view, List<Effect> effects) {
         Map<String, String> members = new TreeMap<>();
         view.members().forEach((name, member) -> member.record().apiUrl().ifPresent(url -> members.put(name.value(), url)));
-        if (f.settings().failsafe() && members.containsKey(f.me().value()) && !members.equals(view.failsafe())) {
+        boolean withEtcd = f.settings().failsafe() && !FailsafeList.isEmbedded(f.settings());
+        if (withEtcd && members.containsKey(f.me().value()) && !members.equals(view.failsafe())) {
             effects.add(new Effect.WriteFailsafe(members));
         }
     }

@@ -29,7 +29,7 @@ public enum Rule {
 
     /** The lock holder asked for this member's vote. The member stops receiving WAL from every earlier holder. */
     CUT,
-    /** The external etcd is unreachable, and every other member has promised not to take the lock. */
+    /** The store is unreachable, and every other member has promised not to take the lock. */
     FAILSAFE,
     /** Nobody is seen to hold the lock, and this member has promised not to take it. */
     FAILSAFE_PROMISED,

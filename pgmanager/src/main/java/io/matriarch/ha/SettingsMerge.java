@@ -33,7 +33,7 @@ public final class SettingsMerge {
             settings.initialConfig = config.bootstrap().dcs();
             settings.sync = sync(dynamic);
             settings.site = config.site();
-            settings.failsafe = config.raft().isEmpty() && flag(dynamic.get("failsafe_mode"), false);
+            settings.failsafe = flag(dynamic.get("failsafe_mode"), false);
             settings.votes = config.raft().flatMap(RaftConfig::selfAddr).isPresent();
             // an agent that uses the peers of others does not know how many members there are
             settings.limits = limits(dynamic).withFounders(config.raft().filter(raft -> settings.votes).map(raft -> raft.partnerAddrs().size() + 1).orElse(0));

@@ -19,7 +19,7 @@
  * <li>Safety (the rules that come before all others): {@link LockSafety}, {@link GuardDuty},
  * {@link StrictDeadline}, {@link WrongCluster},
  * {@link Suspension},
- * {@link StoreAway}, {@link FailsafeSlots}, {@link Stalls}
+ * {@link StoreAway}, {@link FailsafeList}, {@link FailsafeSlots}, {@link Stalls}
  * <li>Nobody holds the lock (who takes it, and when): {@link LeaderRace}, {@link LagLimit},
  *     {@link Liveness}, {@link RaceBackoff}, {@link Contacts}, {@link RivalsAhead},
  * {@link Candidates}, {@link Fitness}, {@link SitePreference}, {@link Succession}

@@ -1,7 +1,10 @@
 package io.matriarch.loop;
 
+import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.ha.FailsafeList;
+import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
@@ -21,6 +24,7 @@ final class FailsafePromise {
     private Map<String, Lsn> slots = Map.of();
     private Tick until;
     private Tick triedUntil;
+    private boolean closed;
 
     FailsafePromise(Ticker ticker) {
         this.ticker = ticker;
@@ -38,12 +42,13 @@ final class FailsafePromise {
         Tick now = ticker.now();
         boolean trying = triedUntil != null && now.isBefore(triedUntil);
         boolean another = isGiven(now) && !to.equals(asker);
-        if (trying || another || holding.getAsBoolean()) {
+        if (closed || trying || another || holding.getAsBoolean()) {
             return false;
         }
         to = asker;
         slots = positions;
-        until = now.plus(lasting);
+        // Requests may overtake each other, and the asker may count on the longer promise.
+        until = isGiven(now.plus(lasting)) ? until : now.plus(lasting);
         return true;
     }
 
@@ -62,6 +67,12 @@ final class FailsafePromise {
         triedUntil = null;
     }
 
+    /** Gives no more promises, and returns when the last one ends. */
+    synchronized Optional<Tick> close() {
+        closed = true;
+        return lasting();
+    }
+
     private boolean isGiven(Tick now) {
         return until != null && now.isBefore(until);
     }
@@ -69,6 +80,20 @@ final class FailsafePromise {
     /** Until when the last promise lasts, or lasted. */
     synchronized Optional<Tick> lasting() {
         return Optional.ofNullable(until);
+    }
+
+    /** The promise in force, or the one that an earlier agent may have given to a member that still counts on it. */
+    Optional<OperatorIntent.Promise> given(HaSettings settings, Optional<ClusterView> view) {
+        if (!FailsafeList.isEmbedded(settings)) {
+            return settings.failsafe() ? given(settings.ttl()) : Optional.empty();
+        }
+        Duration lease = view.map(known -> FailsafeList.leaseOfOthers(known, settings.me())).orElse(Duration.ZERO);
+        return given(withMargin(lease));
+    }
+
+    /** Returns how long a promise lasts with the embedded store, if the asker counts on it for a lease; zero for none. */
+    static Duration withMargin(Duration lease) {
+        return lease.isZero() ? lease : lease.plus(LeaseSpans.margin(lease));
     }
 
     /** The promise in force; an agent that began less than {@code ttl} ago may have given one before it began. */

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Leading without the store: in every tick the primary asks all other members on the list of the failsafe key for their
  * promise not to take the lock. When every one of them has promised it, the lock counts as if it had been renewed. The
- * loop's thread alone.
+ * loop's thread alone. This is for etcd; see {@link EmbeddedFailsafe}.
  */
 final class FailsafeRounds {
 
@@ -42,12 +42,11 @@ final class FailsafeRounds {
             return;
         }
         LockHold hold = keeper.hold();
-        Map<MemberName, String> others = new TreeMap<>();
-        members.forEach((name, url) -> others.put(new MemberName(name), url));
-        others.remove(seen.settings().me());
+        Map<MemberName, String> others = others(members, seen.settings().me());
+        String question = PeerReports.text(question(ports.settings().card(), seen));
         LeaderLockKeeper.Moment sent = keeper.moment();
         Map<MemberName, Lsn> promised = others.isEmpty() ? Map.of()
-                : ports.peers().failsafe(others, question(seen), deadline.of(PATIENCE, true));
+                : ports.peers().failsafe(others, question, deadline.of(PATIENCE, true));
         if (promised.keySet().containsAll(others.keySet())) {
             if (!active) {
                 LOG.info("the store is unreachable; all members of the failsafe list have promised not to take the lock: {}", promised.keySet());
@@ -71,8 +70,14 @@ final class FailsafeRounds {
         return seen.cluster().isEmpty() || hold.validUntil().filter(until -> until.isBefore(late)).isPresent();
     }
 
-    private String question(Observation seen) {
-        MemberCard card = ports.settings().card();
+    static Map<MemberName, String> others(Map<String, String> list, MemberName me) {
+        Map<MemberName, String> others = new TreeMap<>();
+        list.forEach((name, url) -> others.put(new MemberName(name), url));
+        others.remove(me);
+        return others;
+    }
+
+    static Map<String, Object> question(MemberCard card, Observation seen) {
         Map<String, Object> fields = new TreeMap<>();
         fields.put("name", seen.settings().me().value());
         fields.put("ttl", seen.settings().leaderLease().plusMillis(999).toSeconds());
@@ -81,6 +86,6 @@ final class FailsafeRounds {
         Map<String, Long> slots = new TreeMap<>();
         FailsafeSlots.told(seen).forEach((name, position) -> slots.put(name, position.value()));
         fields.put("slots", slots);
-        return PeerReports.text(fields);
+        return fields;
     }
 }

@@ -8,6 +8,7 @@ import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.Decider;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.Effect;
+import io.matriarch.ha.FailsafeList;
 import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.RewindAdvice;
@@ -16,6 +17,7 @@ import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,7 @@ public final class HaLoop {
     private final MemberSession session;
     private final Deadline deadline;
     private final FailsafeRounds failsafe;
+    private final EmbeddedFailsafe embeddedFailsafe;
     private final LockLease lease;
     private final PeerWatch peers;
     private final StandbyWatch standbys;
@@ -54,6 +57,8 @@ public final class HaLoop {
     private volatile Runnable onWake = () -> { };
     private HaMemory memory = HaMemory.EMPTY;
     private Optional<ClusterView> lastView = Optional.empty();
+    /** The next agent may be of a version that does not wait for the end of a promise, so this one does. */
+    private Optional<Tick> exitNotBefore = Optional.empty();
     private Tick viewSeen;
     private Instant viewSeenAt = Instant.EPOCH;
 
@@ -72,6 +77,7 @@ public final class HaLoop {
         this.effector = new Effector(ports, keeper, session, lease);
         this.deadline = new Deadline(ports.ticker(), keeper);
         this.failsafe = new FailsafeRounds(ports, keeper);
+        this.embeddedFailsafe = new EmbeddedFailsafe(ports, keeper);
         this.peers = new PeerWatch(ports, keeper.delays());
         this.standbys = new StandbyWatch(ports, keeper, this::wake);
         this.desk = new OperatorDesk(this::wake, this::promise, standbys::reconnectTo, ports.settings()::read);
@@ -109,9 +115,7 @@ public final class HaLoop {
     /** Asks the other members for a sign of life when that is due, without waiting; returns when to call again. Any thread. */
     public Tick watchPeers(Tick now) {
         keeper.delays().runs(now);
-        Tick forPeers = peers.poll(now);
-        Tick forStandbys = standbys.poll(now);
-        return forStandbys.isBefore(forPeers) ? forStandbys : forPeers;
+        return Collections.min(List.of(embeddedFailsafe.poll(now), peers.poll(now), standbys.poll(now)));
     }
 
     /** Begins an orderly end; {@link #exit} tells when it is reached. */
@@ -131,7 +135,8 @@ public final class HaLoop {
 
     /** Set once the process is to end; ticks do nothing from then on. */
     public Optional<Effect.Exit> exit() {
-        return effector.exit();
+        boolean bound = exitNotBefore.filter(ports.ticker().now()::isBefore).isPresent();
+        return bound ? Optional.empty() : effector.exit();
     }
 
     public AgentControl control() {
@@ -149,8 +154,8 @@ public final class HaLoop {
 
     /** Does what is due and returns when to be called again at the latest. */
     public Tick tick() {
-        if (exit().isPresent()) {
-            return ports.ticker().now().plus(PERMIT);
+        if (effector.exit().isPresent()) {
+            return exitNotBefore.orElse(ports.ticker().now().plus(PERMIT));
         }
         Tick began = ports.ticker().now();
         if (desk.takeReload()) {
@@ -165,11 +170,19 @@ public final class HaLoop {
             round = round();
         }
         Observation seen = round.seen;
-        failsafe.keep(seen);
+        boolean embedded = FailsafeList.isEmbedded(seen.settings());
+        if (!embedded) {
+            failsafe.keep(seen);
+        } else if (effector.exit().isPresent()) {
+            exitNotBefore = keeper.promise().close();
+        }
         holds.keep(seen);
         boolean leased = lease.retry(seen);
         if (seen.cluster().isPresent()) {
             session.publishIfDue(seen, round.decision.problem(), deadline.patient(PUBLISH, seen.mayWrite()));
+        }
+        if (embedded) {
+            embeddedFailsafe.keep(seen);
         }
         Tick next = publish(seen, round.decision);
         watchPeers(ports.ticker().now());
@@ -185,8 +198,17 @@ public final class HaLoop {
             return AgentControl.FailsafeAnswer.OFF;
         }
         boolean leads = status.get().postgres().mayWrite() || Observation.isBecomingPrimary(status.get().task());
-        Duration own = status.get().settings().ttl();
-        return !leads && keeper.promise().give(leader, slots, own.compareTo(ttl) > 0 ? own : ttl, () -> keeper.hold().lock().isPresent())
+        Duration lasting = LeaseSpans.longer(status.get().settings().ttl(), ttl);
+        if (FailsafeList.isEmbedded(status.get().settings())) {
+            // After a restart, this agent would not wait for an asker whose lease is not on the list.
+            boolean listed = status.get().cluster()
+                    .filter(view -> !FailsafeList.lease(view, leader.value()).isZero()).isPresent();
+            if (!listed || ttl.isZero()) {
+                return AgentControl.FailsafeAnswer.OFF;
+            }
+            lasting = FailsafePromise.withMargin(ttl);
+        }
+        return !leads && keeper.promise().give(leader, slots, lasting, () -> keeper.hold().lock().isPresent())
                 ? AgentControl.FailsafeAnswer.PROMISED : AgentControl.FailsafeAnswer.LEADING;
     }
 
@@ -216,6 +238,8 @@ public final class HaLoop {
             pause = LeaseSpans.longer(pause, WHILE_SUSPENDED);
         }
         Tick next = now.plus(LeaseSpans.shorter(pause, period));
+        Tick promisedUntil = keeper.promise().lasting().filter(seen.now()::isBefore).orElse(next);
+        next = promisedUntil.isBefore(next) ? promisedUntil : next;
         Optional<Tick> end = keeper.hold().validUntil();
         if (end.isPresent() && !now.isBefore(end.get())) {
             end = keeper.actionDue();

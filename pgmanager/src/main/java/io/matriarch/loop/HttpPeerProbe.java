@@ -30,6 +30,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
@@ -202,6 +203,13 @@ public final class HttpPeerProbe implements PeerProbe {
         send(apiUrls, answers, (name, url) -> post(name, url, "/failsafe", question, patience)
                 .filter(reply -> reply.body().equals("Accepted")).map(HttpReply::position));
         return answers.await(apiUrls.keySet(), apiUrls.keySet(), ticker, patience);
+    }
+
+    @Internal
+    @Override
+    public void failsafe(Map<MemberName, String> apiUrls, String question, Duration patience,
+                         Consumer<Map<MemberName, Lsn>> then) {
+        execute(() -> then.accept(failsafe(apiUrls, question, patience)), () -> then.accept(Map.of()));
     }
 
     @Override

@@ -414,17 +414,19 @@ public final class LeaderLockKeeper {
             }
             Tick now = ticker.now();
             Tick planned = schedule.next();
+            // With the embedded store promises are short, and must continue until the lock is taken anew.
+            boolean livesOnPromises = promisedUntil != null && now.isBefore(promisedUntil) && !delays.limit().isZero();
             if (result instanceof WriteResult.Applied) {
                 expiry = ifApplied;
                 changed = prove(renewal, now);
-            } else if (result instanceof WriteResult.Rejected && !changesLease) {
+            } else if (result instanceof WriteResult.Rejected && !changesLease && !livesOnPromises) {
                 if (result.equals(LeaseRenewals.LEASE_ENDED) && validUntil != null && proof != null) {
                     delays.ended(now.since(proof.sent()), provenLease);
                 }
                 lost();
                 changed = true;
             } else {
-                // A rejection during a change of the lease: the loop has to learn the outcome.
+                // A rejection that does not end the hold: the loop has to learn the outcome.
                 changed = result instanceof WriteResult.Rejected;
                 if (!changed) {
                     schedule.failed(renewal.sent().at);

@@ -95,7 +95,7 @@ final class Observer {
             keeper.guard().suspended(true);
         }
         LockHold hold = keeper.hold();
-        OperatorIntent wanted = settings.failsafe() ? intent.withPromise(keeper.promise().given(settings.ttl())) : intent;
+        OperatorIntent wanted = intent.withPromise(keeper.promise().given(settings, latest));
         storeSince = view.map(next -> storeSince.filter(since -> !hasMissedPrimary(next)).orElse(now));
         lastView = view.isPresent() ? view : lastView;
         PostgresStatus counted = lastView.isEmpty() ? postgres

@@ -10,6 +10,7 @@ import io.matriarch.ha.PeerReport;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Port: asks other members for their status over their REST API. */
@@ -72,6 +73,12 @@ public interface PeerProbe extends AutoCloseable {
      */
     default Map<MemberName, Lsn> failsafe(Map<MemberName, String> apiUrls, String question, Duration patience) {
         return Map.of();
+    }
+
+    /** The same without waiting. {@code then} runs on any thread; it need not run if a promise is missing. */
+    @Internal
+    default void failsafe(Map<MemberName, String> apiUrls, String question, Duration patience,
+                          Consumer<Map<MemberName, Lsn>> then) {
     }
 
     /** As {@link #call}, for a caller that repeats it several times a second. A lost connection attempt is given up. */

@@ -21,8 +21,11 @@ public record Operations(List<Entry> entries, Versioned<UpgradeOperation> upgrad
     public static final String VERIFIED_UPGRADE = "verified-upgrade";
     /** Listed by agents that can make a copy with the commits that a failover gave up. */
     public static final String LOST_COMMITS = "lost-commits";
-    public static final List<String> KINDS =
-            List.of(RestoreOperation.KIND, UpgradeOperation.KIND, SiteChange.KIND, VERIFIED_UPGRADE, LOST_COMMITS);
+    /** Listed by agents that keep the promises of failsafe mode with the embedded store. */
+    @Internal
+    public static final String FAILSAFE = "failsafe";
+    public static final List<String> KINDS = List.of(RestoreOperation.KIND, UpgradeOperation.KIND, SiteChange.KIND,
+            VERIFIED_UPGRADE, LOST_COMMITS, FAILSAFE);
 
     /** The keys of a cluster that has never begun a major upgrade or changed its role. */
     public Operations(List<Entry> entries) {

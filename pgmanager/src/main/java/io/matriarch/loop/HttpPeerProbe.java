@@ -191,7 +191,7 @@ public final class HttpPeerProbe implements PeerProbe {
     private static Optional<CutVote> vote(VoteRound votes, MemberName name, HttpReply reply) {
         Optional<CutVote> vote = PeerReports.vote(reply.body());
         String refusal = reply.status() + " " + reply.body().lines().findFirst().orElse("");
-        if (vote.isEmpty() && votes.isNew(name, refusal)) {
+        if (vote.isEmpty() && votes.refused(name, refusal)) {
             LOG.warn("{} does not vote for this member: {}", name, refusal);
         }
         return vote;

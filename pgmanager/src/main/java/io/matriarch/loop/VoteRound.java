@@ -17,12 +17,15 @@ final class VoteRound {
 
     /** The second question replaces one that went into a dead connection. More would only burden a slow voter. */
     private static final int MOST_OPEN = 2;
+    /** A member that has accepted a connection may lose one packet. */
+    private static final int FAILURES_AFTER_CONTACT = 2;
 
     private final OperatorIntent.CutRequest request;
     private final Map<MemberName, CutVote> votes = new HashMap<>();
     private final Map<MemberName, Integer> open = new HashMap<>();
     private final Map<MemberName, String> refusals = new HashMap<>();
-    private final Map<MemberName, Boolean> voting = new HashMap<>();
+    /** For each member, the failed attempts after which its vote is no longer expected. */
+    private final Map<MemberName, Integer> failuresLeft = new HashMap<>();
 
     VoteRound(OperatorIntent.CutRequest request) {
         this.request = request;
@@ -37,7 +40,7 @@ final class VoteRound {
         boolean needed = !votes.containsKey(name) && open.getOrDefault(name, 0) < MOST_OPEN;
         if (needed) {
             open.merge(name, 1, Integer::sum);
-            voting.putIfAbsent(name, true);
+            failuresLeft.putIfAbsent(name, 1);
         }
         return needed;
     }
@@ -50,13 +53,14 @@ final class VoteRound {
     /** Notes whether a member accepts connections. That matters only while it owes an answer. */
     synchronized void reached(MemberName name, boolean accepts) {
         if (isOpen(name)) {
-            voting.put(name, accepts);
+            failuresLeft.compute(name, (n, left) -> accepts ? FAILURES_AFTER_CONTACT : left - 1);
         }
     }
 
     /** Returns the members that have voted or may still do so. */
     synchronized Set<MemberName> voting() {
-        return voting.keySet().stream().filter(voting::get).collect(Collectors.toSet());
+        return failuresLeft.keySet().stream().filter(name -> votes.containsKey(name) || failuresLeft.get(name) > 0)
+                .collect(Collectors.toSet());
     }
 
     /** What became of one question; null when there was no answer. A vote for something else counts for nothing. */
@@ -65,12 +69,13 @@ final class VoteRound {
         if (vote != null && vote.epoch().equals(request.epoch())) {
             votes.put(name, vote);
         }
-        voting.put(name, votes.containsKey(name));
+        failuresLeft.merge(name, -1, Integer::sum);
         notifyAll();
     }
 
-    /** Whether a member refuses its vote for the first time, or for another reason than before. */
-    synchronized boolean isNew(MemberName name, String refusal) {
+    /** Notes a refusal. Returns whether it is the member's first, or has another reason than before. */
+    synchronized boolean refused(MemberName name, String refusal) {
+        failuresLeft.put(name, 0);
         return !refusal.equals(refusals.put(name, refusal));
     }
 

@@ -141,7 +141,8 @@ final class Proposer implements AutoCloseable {
                 .filter(address -> !address.equals(leader)));
     }
 
-    private Optional<HostPort> cutOffLeader() {
+    /** Returns the last known Raft leader if this process cannot connect to it. */
+    Optional<HostPort> cutOffLeader() {
         route.leader().filter(leader -> route.hearsLeader()).ifPresent(leader -> lastLeader = leader.address());
         return Optional.ofNullable(lastLeader).filter(route::isCutOff);
     }

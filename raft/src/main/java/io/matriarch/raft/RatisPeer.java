@@ -199,7 +199,8 @@ public final class RatisPeer implements AutoCloseable {
         store.ageFrom(() -> age.get(server));
         lookout.start(threads);
         WatchRelay relay = new WatchRelay(watches, links, config.group(), threads, route::others);
-        threads.repeat("relay the watches", WatchRelay.CHECK_MILLIS, () -> relay.check(store.localAge()));
+        threads.repeat("relay the watches", WatchRelay.CHECK_MILLIS,
+                () -> relay.check(store.localAge(), proposer.cutOffLeader().isPresent()));
         if (record.stage() == Stage.FORMED) {
             // A peer that was given up is to hear of it before an election.
             links.greet(config.group(), route.others());

@@ -31,9 +31,12 @@ final class WatchRelay {
         this.others = others;
     }
 
-    /** @param age of the state that this peer has applied */
-    void check(Duration age) {
-        List<HostPort> wanted = age.compareTo(STALE) > 0 ? besideFailedLink() : List.of();
+    /**
+     * @param age          of the state that this peer has applied
+     * @param leaderCutOff whether the link to the Raft leader has failed. Otherwise more calls would only add load
+     */
+    void check(Duration age, boolean leaderCutOff) {
+        List<HostPort> wanted = leaderCutOff && age.compareTo(STALE) > 0 ? reachedPeers() : List.of();
         Set<WatchHub.Feed> feeds = wanted.isEmpty() ? Set.of() : hub.lasting();
         for (WatchHub.Feed feed : List.copyOf(relayed.keySet())) {
             if (!feeds.contains(feed) || !wanted.equals(sources)) {
@@ -44,11 +47,8 @@ final class WatchRelay {
         feeds.forEach(feed -> relayed.computeIfAbsent(feed, this::start));
     }
 
-    /** Returns the peers that can be reached; none if all can, since this peer or the leader is then only slow. */
-    private List<HostPort> besideFailedLink() {
-        List<HostPort> all = others.get();
-        List<HostPort> reached = all.stream().filter(peer -> !links.isCutOff(peer)).toList();
-        return reached.size() < all.size() ? reached : List.of();
+    private List<HostPort> reachedPeers() {
+        return others.get().stream().filter(peer -> !links.isCutOff(peer)).toList();
     }
 
     private RemoteWatch start(WatchHub.Feed feed) {

@@ -75,7 +75,8 @@ final class LockLease {
         LeaseFit.Fitted fitted = keeper.fit().fitted(seen.settings());
         Duration wanted = fitted.lease();
         atomic = !LeaseSpans.longest(seen.settings()).isZero();
-        boolean differs = change.isEmpty() && mine.isPresent() && isOther(mine.get(), wanted) && isQuiet(seen);
+        boolean differs = change.isEmpty() && mine.isPresent() && isOther(mine.get(), wanted) && isQuiet(seen)
+                && !waitsForElection(seen, mine.get(), wanted);
         boolean valid = seen.lock().isValidAt(seen.now());
         boolean grows = differs && atomic && wanted.compareTo(keeper.reliedOn()) > 0
                 && (valid || !keeper.delays().lasting().isZero());
@@ -182,6 +183,13 @@ final class LockLease {
     private void begin(LeaderLock mine, Duration duration, String why) {
         change = Optional.of(new Change(mine, ports.leases().get(), duration, keeper.moment(), why));
         keeper.changesLease(true);
+    }
+
+    /** The votes of a candidate would not count for another lease. One step of growth is not worth a second cut. */
+    private boolean waitsForElection(Observation seen, LeaderLock mine, Duration wanted) {
+        boolean hasVotes = seen.cuts().values().stream().anyMatch(vote -> vote.epoch().equals(mine.epoch()));
+        boolean suffices = seen.lock().isValidAt(seen.now()) && wanted.compareTo(keeper.lease().multipliedBy(2)) <= 0;
+        return hasVotes && !seen.mayWrite() && suffices;
     }
 
     private static boolean isQuiet(Observation seen) {

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.LeaderLock;
+import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.ha.CutVote;
 import io.matriarch.ha.GuardState;
 import io.matriarch.ha.LockHold;
+import io.matriarch.ha.Observation;
 import io.matriarch.ha.Rule;
 import io.matriarch.ha.Situation;
 import io.matriarch.ha.Stalls;
@@ -17,6 +22,7 @@ import io.matriarch.ha.VolumeState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -166,6 +172,36 @@ class DelayedLoopTest {
         loops.clock.pass(121_000);
         assertEquals(2500, fittedMillis());
         assertEquals(Stalls.NONE, stored);
+    }
+
+    @Test
+    void aStallIsRememberedAsSoonAsStarvationNoLongerLengthensTheLease() {
+        wakeLate(5, 300);
+        for (int second = 0; second < 16; second++) {
+            keeper.delays().runs(loops.clock.pass(1000));
+        }
+        stall();
+        assertEquals(Stalls.Cause.STOOD_STILL, stored.worst().get(0).cause());
+    }
+
+    @Test
+    void aStoppedClockLengthensTheLeaseAgainWithinTheHour() {
+        keeper.delays().ended(Duration.ZERO, USUAL);
+        assertEquals(6000, fittedMillis());
+        keeper.delays().ended(Duration.ZERO, Duration.ofSeconds(6));
+        assertEquals(11_500, fittedMillis());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"150, 2500", "260, 10000"})
+    void aCandidateKeepsItsVotesUnlessItsLeaseIsFarTooShort(int delayMillis, int leaseMillis) {
+        wakeLate(3, delayMillis);
+        Observation seen = Situation.leading().seen();
+        Map<MemberName, CutVote> votes = Map.of(Situation.A, new CutVote(lock.epoch(), new Timeline(1), Lsn.ZERO));
+        new LockLease(loops.ports, keeper).adjust(new Observation(loops.clock.now(), seen.wall(), seen.cluster(),
+                keeper.hold(), Situation.replica(), seen.peers(), seen.task(), seen.intent(), loops.settings,
+                seen.memory(), votes));
+        assertEquals(leaseMillis, keeper.lease().toMillis());
     }
 
     @Test

@@ -85,6 +85,15 @@ class LeaseOnBadNetworkTest {
         assertEquals(List.of(), stored);
     }
 
+    @Test
+    void burstsOfDelaysLengthenItAlsoForTheTimeBetweenThem() {
+        for (int burst = 0; burst < 3; burst++) {
+            renew(4, 1600);
+            renew(100, 5);
+        }
+        assertEquals(5500, lease());
+    }
+
     private void renew(int times, int millis) {
         for (int i = 0; i < times; i++) {
             keeper.poll(loops.clock.now());

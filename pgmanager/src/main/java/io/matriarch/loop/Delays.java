@@ -33,7 +33,7 @@ final class Delays {
     private static final Duration STALL = Duration.ofMillis(1700);
     /** What a renewal takes beyond the time for which the machine stalled. */
     private static final Duration AFTER_STALL = Duration.ofMillis(400);
-    /** An overload is recognized within this time, and explains the delays in it. */
+    /** Starvation is recognized within this time, and explains the delays in it. */
     private static final Duration ONSET = Duration.ofSeconds(30);
     /** An overload gets one entry in this time, which bounds the history. */
     private static final Duration OVERLOAD_ENTRY = Duration.ofSeconds(2);
@@ -114,10 +114,10 @@ final class Delays {
             return;
         }
         history.add(Kind.OVERLOAD, recurring, OVERLOAD_ENTRY, now);
-        history.forget(Kind.PACKET_LOSS, ONSET, now);
-        history.forget(Kind.ROUND_TRIP, ONSET, now);
         if (!history.recurring(Kind.CPU_WAIT, now).isZero()) {
             history.add(Kind.STARVATION, recurring, OVERLOAD_ENTRY, now);
+            history.forget(Kind.PACKET_LOSS, ONSET, now);
+            history.forget(Kind.ROUND_TRIP, ONSET, now);
             keep(history.stalls().before(wall.instant().minus(ONSET)));
         }
     }
@@ -126,7 +126,7 @@ final class Delays {
     synchronized void renewed(Duration delay, Duration took) {
         Tick now = ticker.now();
         history.add(Kind.RENEWAL, delay, OVERLOAD_ENTRY, now);
-        if (has(Kind.OVERLOAD) || has(Kind.START)) {
+        if (goesOn(Kind.OVERLOAD) || has(Kind.START)) {
             samples.clear();
             return;
         }
@@ -174,12 +174,14 @@ final class Delays {
     /** Records that a lease has ended although, by this machine's clock, it was renewed only {@code since} ago. */
     synchronized void ended(Duration since, Duration lease) {
         if (since.compareTo(lease.dividedBy(2)) < 0) {
-            addStall(shorter(lease.multipliedBy(2), ttl.minus(AFTER_STALL)), Cause.STOPPED_CLOCK);
+            Duration guess = shorter(lease.multipliedBy(2), ttl.minus(AFTER_STALL));
+            addStall(shorter(guess, Stalls.LONGEST_OUTLASTED), Cause.STOPPED_CLOCK);
+            addStall(guess, Cause.STOPPED_CLOCK); // a longer one counts only if it recurs
         }
     }
 
     private void addStall(Duration gap, Cause cause) {
-        boolean explained = has(Kind.STARVATION) || (has(Kind.OVERLOAD) && cause.isNetwork());
+        boolean explained = goesOn(Kind.STARVATION) || (goesOn(Kind.OVERLOAD) && cause.isNetwork());
         if (!explained) {
             keep(history.stalls().with(new Stall(wall.instant(), gap, cause), ttl));
         }
@@ -194,6 +196,11 @@ final class Delays {
 
     private boolean has(Kind kind) {
         return !history.longest(kind, ticker.now()).isZero();
+    }
+
+    /** Checks whether an overload still lengthens the lease, so that nothing else has to. */
+    private boolean goesOn(Kind overload) {
+        return !history.longest(overload, LeaseRule.CALM, ticker.now()).isZero();
     }
 
     /** See {@link LeaseRule#lease}. */

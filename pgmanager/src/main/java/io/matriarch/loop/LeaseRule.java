@@ -28,7 +28,7 @@ final class LeaseRule {
     /** One delay counts for this time, since an overload may begin with it. */
     static final Duration ACUTE = Duration.ofSeconds(3);
     /** An overload is over after this time without a delay. */
-    private static final Duration CALM = Duration.ofSeconds(15);
+    static final Duration CALM = Duration.ofSeconds(15);
     /** A renewal may need two answers, and under overload their times vary widely. */
     private static final int ANSWERS_PER_PATIENCE = 8;
     /** A gap lasts from the sending of one renewal until the answer to the next. */

@@ -72,11 +72,11 @@ class LeaseSettingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         dynamic | ttl: 30             |              | 4000  | 5000  | -s leader_lease=5000ms
-        dynamic | ttl: 30             |              | 15000 | 2500  | -s leader_lease=17000ms
+        dynamic | ttl: 30             |              | 15000 | 2500  | -s leader_lease=19000ms
         dynamic | max_leader_lease: 5 |          | 9200  | 5000  | -s leader_lease=11000ms -s max_leader_lease=11000ms
-        dynamic | ttl: 30             |              | 29000 | 30000 | -s leader_lease=32500ms -s ttl=33
+        dynamic | ttl: 30             |              | 29000 | 30000 | -s leader_lease=39000ms -s ttl=39
         file    | ttl: 30             |              | 4000  | 2500  | -s leader_lease=5000ms
-        etcd    | ttl: 30             |              | 35000 | 30000 | -s ttl=39
+        etcd    | ttl: 30             |              | 35000 | 30000 | -s ttl=47
         dynamic | max_leader_lease: 3 | slow_network | 4000  | 3000  | -s max_leader_lease=5000ms
         dynamic | max_leader_lease: 5 | starved      | 10000 | 5000  | -s max_leader_lease=10000ms
         """)

@@ -26,13 +26,15 @@ import org.junit.jupiter.api.Timeout;
 @Needs({Program.POSTGRES, Program.IP, Program.NFT})
 class LostNodeBenchmark {
 
+    /** The delays of the previous failover count for so long, and belong to no history. */
+    private static final long CALM_MILLIS = 15_000;
     private static final Starvation OVERLOAD =
             Starvation.parse(System.getProperty("matriarch.lost.starve", "0.25:20")).get(0);
     private static final double USUAL_LEASE = LeaseKeys.USUAL.toMillis() / 1000.0;
     /** How long to wait for the lease to shrink after the previous case. A case also runs with a longer lease. */
     private static final Duration LEASE_SHRINKS = Duration.ofSeconds(Long.getLong("matriarch.lost.calm", 20));
     /** After this, starved standbys get their CPU back, so that the run goes on. */
-    private static final Duration STARVED_ELECTION = Duration.ofSeconds(45);
+    private static final Duration STARVED_ELECTION = Duration.ofSeconds(90);
 
     private ChaosCluster cluster;
 
@@ -89,6 +91,7 @@ class LostNodeBenchmark {
 
     private void loseThePrimaryAfter(History history) {
         Node primary = primary();
+        Await.pause(CALM_MILLIS);
         Await.until(() -> leaseOf(primary) == USUAL_LEASE, LEASE_SHRINKS);
         cluster.placeRaftLeader(cluster.others(primary));
         double before = leaseOf(primary);

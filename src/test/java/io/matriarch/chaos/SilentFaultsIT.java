@@ -150,6 +150,12 @@ class SilentFaultsIT {
 
     @Test
     @Order(17)
+    void asyncPrimaryIsLostAfterAStall() throws Exception {
+        repeat(Mode.ASYNC, this::loseStalledPrimary);
+    }
+
+    @Test
+    @Order(18)
     void asyncNetworkIsInterrupted() throws Exception {
         interruptions(Mode.ASYNC);
     }
@@ -169,6 +175,20 @@ class SilentFaultsIT {
         primary.keepDown();
         primary.powerOff();
         outage.endsWithSuccessor(leadsRaft ? "the primary is lost as Raft leader" : "the primary is lost");
+    }
+
+    private void loseStalledPrimary() {
+        Node primary = primary();
+        cluster.placeRaftLeader(cluster.others(primary));
+        Outage outage = new Outage(cluster);
+        primary.namespace().freeze();
+        Await.pause(1_000);
+        primary.namespace().thaw();
+        await(() -> primary.rest().get("/patroni").json().at("/matriarch/failover_delay_max").asDouble() >= 30);
+        primary.keepDown();
+        primary.powerOff();
+        Duration failover = outage.endsWithSuccessor("the primary is lost after a stall");
+        assertTrue(failover.toSeconds() < 20, "the store granted the extra life to a lost node");
     }
 
     private void loseStandby() {

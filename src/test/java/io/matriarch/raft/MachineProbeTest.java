@@ -74,8 +74,8 @@ class MachineProbeTest {
 
     @Test
     void aMachineIsProbedAtTheRaftPortAndAtTheEchoPort() {
-        assertEquals(List.of(new InetSocketAddress("127.0.0.1", 7), new InetSocketAddress("127.0.0.1", 2380)),
-                MachineProbe.targetsOf(HostPort.parse("127.0.0.1:2380", 0)));
+        assertEquals(List.of("127.0.0.1:7", "127.0.0.1:2380"), MachineProbe.targetsOf(new HostPort("127.0.0.1", 2380))
+                .stream().map(target -> target.getHostString() + ":" + target.getPort()).toList());
     }
 
     private CompletableFuture<Boolean> probe(InetSocketAddress... targets) {

@@ -140,14 +140,14 @@ class SilentHolderTest {
     void aCheckThatFailsOrHangsIsNoSilence() {
         silent = false;
         renew(30_000, 2500);
-        run(1200);
+        run(1500);
         checks.remove(0).result.completeExceptionally(new IllegalStateException("the peer is closing"));
         run(1100);
         assertEquals(1, checks.size(), "a failed check is repeated");
         silent = true;
         run(1000);
         checks.clear();
-        assertExpiresAfter(26_700);
+        assertExpiresAfter(26_400);
     }
 
     @Test

@@ -24,6 +24,8 @@ final class Silence {
     static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
     /** The second voter may be starved. */
     private static final Duration ANSWER = Duration.ofSeconds(10);
+    /** After a restart of that voter's machine, each of the two idle connections to it fails once. */
+    private static final int CALLS = 3;
     private static final CompletableFuture<Boolean> NO = CompletableFuture.completedFuture(false);
 
     private final Supplier<EmbeddedServer> server;
@@ -80,11 +82,16 @@ final class Silence {
         CompletableFuture<Boolean> word = new CompletableFuture<>();
         CompletableFuture<?>[] calls = server.get().peers().stream().map(Leadership::voter)
                 .filter(voter -> !voter.id().equals(server.get().id()) && LeaseTerms.tagOf(voter.id()) != peer)
-                .map(voter -> links.to(voter.address()).call(Rpc.SILENCE, question, ANSWER)
+                .map(voter -> ask(links.to(voter.address()), question, CALLS)
                         .thenAccept(answer -> word.complete(new WireIn(answer).flag())))
                 .toArray(CompletableFuture[]::new);
         return word.applyToEither(CompletableFuture.allOf(calls).handle((all, failure) -> word.getNow(false)),
                 silent -> silent);
+    }
+
+    private static CompletableFuture<byte[]> ask(PeerLink voter, byte[] question, int calls) {
+        CompletableFuture<byte[]> answer = voter.call(Rpc.SILENCE, question, ANSWER);
+        return calls == 1 ? answer : answer.exceptionallyCompose(failure -> ask(voter, question, calls - 1));
     }
 
     /** A machine that admits no new connections may still answer on those of Raft. */

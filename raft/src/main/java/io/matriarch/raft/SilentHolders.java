@@ -15,8 +15,11 @@ import java.util.function.BiFunction;
  */
 final class SilentHolders {
 
-    /** A check takes about half of the counted time, so a holder that renews in time is never probed. */
-    private static final int ROUNDS_PER_LEASE = 24;
+    /**
+     * A check takes less than half of the counted time, so a holder that renews in time is never probed. With the
+     * default lease, that of a new Raft leader ends with its {@link HeadStart}.
+     */
+    private static final int ROUNDS_PER_LEASE = 30;
     /** Between the checks of a machine that answers. Each leaves a connection in the queue of a stalled process. */
     private static final long REPEAT_NANOS = Duration.ofSeconds(1).toNanos();
 

@@ -232,6 +232,15 @@ class DelayedLoopTest {
     }
 
     @Test
+    void aSlowStoreLengthensTheLeaseLessThanStarvation() {
+        for (int i = 0; i < 3; i++) {
+            loops.clock.pass(3000);
+            keeper.delays().answered(Duration.ofSeconds(3));
+        }
+        assertEquals(10_000, fittedMillis());
+    }
+
+    @Test
     void theLeaseDoesNotShrinkDuringAnOverloadButFifteenSecondsAfterIt() {
         wakeLate(3, 300);
         loop.tick();

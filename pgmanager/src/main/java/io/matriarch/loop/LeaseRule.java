@@ -59,7 +59,7 @@ final class LeaseRule {
                 .max(Comparator.comparing(Stall::without));
         Duration lease = worst.map(gap -> Stalls.lease(gap.without(), usual, most)).orElse(usual);
 
-        Duration overload = shorter(overloadLease(history, now), settings.ttl());
+        Duration overload = shorter(overloadLease(history, starved, now), settings.ttl());
         if (overload.compareTo(worst.map(Stall::without).orElse(Duration.ZERO)) > 0) {
             worst = Optional.of(new Stall(wall, overload, starved ? Cause.STARVED : Cause.SLOW_STORE));
         }
@@ -87,12 +87,12 @@ final class LeaseRule {
         return patienceFor(history.longest(Kind.OVERLOAD, CALM, now));
     }
 
-    /** Answers count too, because a step that proves too small takes long to change under overload. */
-    private static Duration overloadLease(DelayHistory history, Tick now) {
+    /** A starved agent takes long to change its lease, so its first step allows for the gaps that are yet to come. */
+    private static Duration overloadLease(DelayHistory history, boolean starved, Tick now) {
         if (lastingPatience(history, now).isZero()) {
             return Duration.ZERO;
         }
-        Duration expectedGap = history.longest(Kind.ANSWER, now).multipliedBy(ANSWERS_PER_GAP);
+        Duration expectedGap = history.longest(Kind.ANSWER, now).multipliedBy(starved ? ANSWERS_PER_GAP : 1);
         Duration needed = longer(expectedGap, history.longest(Kind.RENEWAL, now)).multipliedBy(GAPS_PER_LEASE);
         Duration step = FIRST_STEP;
         while (step.compareTo(needed) < 0) {

@@ -97,6 +97,26 @@ class EmbeddedFailsafeTest {
     }
 
     @Test
+    void aFailoverDuringAPauseRespectsThePromisesToo() {
+        Situation paused = embedded(Situation.racing(), true).failover(null, A);
+        paused.config = Map.of("pause", true);
+        assertEquals(Rule.ACQUIRE, paused.decision().rule());
+        paused.failsafe = Map.of("b", LED_BY_B.get("b"), "c", "http://c");
+        assertEquals(Rule.PAUSED_WAITS, paused.decision().rule());
+        paused.failsafe = LED_BY_B;
+        paused.intent = paused.intent.withPromise(Optional.of(new OperatorIntent.Promise(Optional.empty())));
+        assertEquals(Rule.PAUSED_WAITS, paused.decision().rule());
+    }
+
+    @Test
+    void theListOfAFormerPrimaryDoesNotApplyInAStandbyCluster() {
+        Situation joined = embedded(Situation.racing(), true);
+        joined.settings = joined.settings.with(s -> s.standby = StandbyCluster.ofSection(Map.of("host", "other")));
+        joined.failsafe = Map.of("b", LED_BY_B.get("b"), "c", "http://c");
+        assertEquals(Rule.ACQUIRE, joined.decision().rule());
+    }
+
+    @Test
     void aListThatPatroniLeftKeepsNobodyFromRacing() {
         Situation joined = embedded(Situation.racing(), true);
         joined.failsafe = Map.of("b", "http://b", "c", "http://c");

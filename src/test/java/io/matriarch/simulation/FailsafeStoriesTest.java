@@ -118,6 +118,46 @@ class FailsafeStoriesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryThatHangsDuringAnOutageIsReplaced(boolean volume) {
+        try (Story story = new Story(3, ON)) {
+            Host primary = story.primary();
+            block(story, primary);
+            story.pass(8);
+            if (volume) {
+                story.nemesis().disturbances().hang(primary, 100 * SECOND, false);
+            } else {
+                primary.server().orElseThrow().life().freeze(100 * SECOND);
+            }
+            story.until("a successor", 45, () -> story.world().locks().current().isPresent());
+        }
+    }
+
+    @Test
+    void aStandbyThatCrashesDuringAnOutageFollowsThePrimaryAgain() {
+        try (Story story = new Story(3, ON.of(2, 1).with(new SyncSettings(SyncSettings.Mode.PRIORITY, true, 1, -1)))) {
+            Host primary = story.primary();
+            Host standby = story.replicas().get(0);
+            block(story, primary);
+            story.pass(8);
+            story.nemesis().strikeProcess(Fault.POSTGRES_CRASH, standby);
+            story.pass(40);
+            story.world().raft().unblock();
+            story.pass(10);
+            assertTrue(leads(primary) && story.gap() < 20, story::journal);
+        }
+    }
+
+    @Test
+    void noPromiseIsGivenForLongerThanTtl() {
+        try (Story story = new Story(3, ON)) {
+            SimulatedAgent agent = story.replicas().get(0).agent().orElseThrow();
+            assertFalse(agent.promises(story.primary().name(), Duration.ofHours(1)));
+            assertTrue(agent.promises(story.primary().name(), Duration.ofSeconds(30)));
+        }
+    }
+
     enum History { NONE, RESTARTED_AGENTS, LATE_RENEWAL, OUTAGE_UNDER_WAY, OUTAGE_OVER }
 
     @ParameterizedTest

@@ -50,7 +50,9 @@ final class LeaderRace {
             return claim.get();
         }
         if (!f.postgres().alive()) {
-            return restartInPlace(f, view).orElseGet(() -> Following.start(f, f.standbyCluster().flatMap(StandbyCluster::upstream)));
+            boolean followsWithoutLock = f.seen().intent().promise().flatMap(OperatorIntent.Promise::to).isPresent();
+            return restartInPlace(f, view).or(() -> followsWithoutLock ? StoreAway.start(f) : Optional.empty())
+                    .orElseGet(() -> Following.start(f, f.standbyCluster().flatMap(StandbyCluster::upstream)));
         }
         if (!f.postgres().canBePromoted()) {
             return f.decide(Rule.STARTING_UNLOCKED, "Still starting up as a standby.", Facts.SOON);
@@ -221,11 +223,18 @@ final class LeaderRace {
         boolean wanted = view.failover().filter(r -> Switchover.isNamed(r) && !Switchover.isAhead(f, r)).isPresent();
         // With the embedded store, an operator also has to turn the mode off: the primary may be alive.
         boolean listApplies = FailsafeList.isEmbedded(f.settings())
-                ? !FailsafeList.leaseOfOthers(view, f.me()).isZero() && (!wanted || f.settings().failsafe())
+                ? f.standbyCluster().isEmpty() && !FailsafeList.leaseOfOthers(view, f.me()).isZero()
+                        && (!wanted || f.settings().failsafe())
                 : !wanted && f.settings().failsafe() && !view.failsafe().isEmpty();
         boolean stranger = listApplies && !view.failsafe().containsKey(f.me().value());
         return stranger ? Optional.of(f.decide(Rule.RACE_NOT_ALLOWED,
                 "following a different leader because i am not the healthiest node", Facts.CALM)) : Optional.empty();
+    }
+
+    /** Checks whether a primary may lead without the embedded store, and count on this member not to take the lock. */
+    static boolean isBoundByFailsafe(Facts f) {
+        return FailsafeList.isEmbedded(f.settings())
+                && (f.seen().intent().promise().isPresent() || failsafe(f, f.view().orElseThrow()).isPresent());
     }
 
     private static boolean haveAllOfFailsafeAnswered(Facts f, ClusterView view, Map<MemberName, PeerReport> answers) {

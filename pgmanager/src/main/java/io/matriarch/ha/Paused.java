@@ -119,7 +119,7 @@ final class Paused {
         }
         boolean mayTry = Election.mayTry(f, f.me()) && f.memory().noRaceUntil().filter(until -> f.now().isBefore(until)).isEmpty();
         if (unlocked && isCandidate(f) && mayTry && postgres.canBePromoted() && sameCluster
-                && Liveness.foreignPrimary(f).isEmpty()) {
+                && Liveness.foreignPrimary(f).isEmpty() && !LeaderRace.isBoundByFailsafe(f)) {
             return Founding.acquire(f, Rule.ACQUIRE, "trying to acquire the leader lock");
         }
         Optional<MemberName> leader = f.otherLeader();

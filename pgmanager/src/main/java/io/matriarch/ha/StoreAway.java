@@ -18,7 +18,7 @@ final class StoreAway {
     }
 
     /** An agent that has never read the store does not know whether the cluster is paused, and its server stopped on purpose. */
-    private static Optional<Decision> start(Facts f) {
+    static Optional<Decision> start(Facts f) {
         if (f.postgres().alive() || !f.hasData() || !f.hasSeenStore()) {
             return Optional.empty();
         }

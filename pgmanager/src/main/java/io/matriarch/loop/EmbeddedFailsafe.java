@@ -8,6 +8,7 @@ import io.matriarch.ha.FailsafeList;
 import io.matriarch.ha.LockHold;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.Tick;
+import io.matriarch.ha.VolumeState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -24,7 +25,7 @@ final class EmbeddedFailsafe {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedFailsafe.class);
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDLE = Duration.ofSeconds(1);
-    /** A loop that hangs for so long loses its lock, as it does without this mode. */
+    /** A loop, a server or a volume that hangs for so long ends the rounds, so that another member can take over. */
     private static final Duration PERMIT = Duration.ofSeconds(10);
     /** The hold is divided into so many intervals between two rounds. */
     private static final int INTERVALS = 9;
@@ -42,11 +43,14 @@ final class EmbeddedFailsafe {
     private Observation lastSeen;
     private Map<String, Object> fields = Map.of();
     private Tick nextRound;
+    /** When a tick last saw a primary that answers and can write. */
+    private Tick healthyAt;
 
     EmbeddedFailsafe(HaPorts ports, LeaderLockKeeper keeper) {
         this.ports = ports;
         this.keeper = keeper;
         this.nextRound = ports.ticker().now();
+        this.healthyAt = nextRound;
     }
 
     /** Ends a tick. Only a view with the present lock is sure to show what was written under the earlier ones. */
@@ -78,7 +82,9 @@ final class EmbeddedFailsafe {
         // An outage may end the member keys first. Their owners still have to promise, which older agents refuse.
         boolean on = !wanted.isEmpty()
                 && FailsafeList.doubtful(view, limit.isZero() ? wanted.keySet() : Set.of()).isEmpty();
-        adopt(seen, wanted, on ? LeaseSpans.shorter(published, keeper.lease()) : Duration.ZERO);
+        Map<String, String> asked = new TreeMap<>(view.failsafe()); // a member may race until the store has dropped it
+        asked.putAll(wanted);
+        adopt(seen, asked, on ? LeaseSpans.shorter(published, keeper.lease()) : Duration.ZERO);
         // A restarted agent waits for the published lease, so that must not fall while a promise counts.
         boolean shortens = wanted.isEmpty() || keeper.lease().compareTo(published) < 0;
         boolean stillNeeded = shortens && keeper.hold().isPromisedAt(ports.ticker().now());
@@ -97,6 +103,9 @@ final class EmbeddedFailsafe {
 
     private synchronized void adopt(Observation seen, Map<String, String> members, Duration longest) {
         lastSeen = seen;
+        if (seen.postgres().isRunningPrimary() && seen.postgres().vitals().report().volume() != VolumeState.HANGING) {
+            healthyAt = seen.now();
+        }
         list = members;
         limit = longest;
         fields = limit.isZero() ? Map.of() : FailsafeRounds.question(ports.settings().card(), seen);
@@ -119,15 +128,15 @@ final class EmbeddedFailsafe {
     }
 
     private boolean leads(Tick now) {
-        boolean loopRuns = now.since(lastSeen.now()).compareTo(LeaseSpans.longer(PERMIT, limit)) < 0;
-        return loopRuns && lastSeen.postgres().alive() && lastSeen.postgres().mayWrite() && !lastSeen.memory().paused();
+        boolean works = now.since(healthyAt).compareTo(LeaseSpans.longer(PERMIT, limit)) < 0;
+        return works && lastSeen.postgres().alive() && lastSeen.postgres().mayWrite() && !lastSeen.memory().paused();
     }
 
     private void ask(LeaderLock lock) {
         Map<MemberName, String> others = FailsafeRounds.others(list, lock.holder());
         Duration counted = LeaseSpans.shorter(limit, keeper.lease());
         Map<String, Object> question = new TreeMap<>(fields);
-        question.put("lease_ms", LeaseSpans.longer(counted, keeper.reliedOn()).toMillis());
+        question.put("lease_ms", counted.toMillis());
         LeaderLockKeeper.Moment sent = keeper.moment();
         ports.peers().failsafe(others, PeerReports.text(question), counted,
                 promised -> answered(lock, sent, counted, promised));
@@ -138,10 +147,12 @@ final class EmbeddedFailsafe {
                                        Map<MemberName, Lsn> promised) {
         Set<MemberName> missing = FailsafeRounds.others(list, lock.holder()).keySet();
         missing.removeAll(promised.keySet());
+        LockHold hold = keeper.hold();
+        boolean overtaken = hold.proof().filter(proof -> sent.at().isBefore(proof.sent())).isPresent();
         if (!missing.isEmpty()) {
             LOG.warn("the leader lock is not renewed in time, and {} have not promised not to take it", missing);
-        } else if (!limit.isZero() && keeper.hold().isValidAt(ports.ticker().now())) {
-            if (!keeper.hold().isPromisedAt(ports.ticker().now())) {
+        } else if (!limit.isZero() && !overtaken && hold.isValidAt(ports.ticker().now())) {
+            if (!hold.isPromisedAt(ports.ticker().now())) {
                 LOG.info("the leader lock is not renewed in time; {} have promised not to take it", promised.keySet());
             }
             keeper.promised(lock, sent, LeaseSpans.shorter(counted, limit), promised);

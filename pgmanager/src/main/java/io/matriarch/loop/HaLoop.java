@@ -203,7 +203,7 @@ public final class HaLoop {
             // After a restart, this agent would not wait for an asker whose lease is not on the list.
             boolean listed = status.get().cluster()
                     .filter(view -> !FailsafeList.lease(view, leader.value()).isZero()).isPresent();
-            if (!listed || ttl.isZero()) {
+            if (!listed || ttl.isZero() || ttl.compareTo(status.get().settings().ttl()) > 0) {
                 return AgentControl.FailsafeAnswer.OFF;
             }
             lasting = FailsafePromise.withMargin(ttl);

@@ -9,10 +9,16 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
 import io.matriarch.tls.TestCertificates;
+import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.NamespaceNetwork;
+import io.matriarch.tools.drill.Replication;
 import io.matriarch.tools.drill.ServerAccount;
+import io.matriarch.tools.drill.YamlSettings;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,12 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
 class FailsafeIT {
 
     private static final Duration OUTAGE = Duration.ofSeconds(15);
+    private static final int ROUTER_PORT = 5000;
 
     @Test
     void thePrimaryOutlastsABlockedRaftPort(@TempDir Path temp) throws Exception {
         assumeTrue(ServerAccount.isRoot(), "network namespaces need root");
         try (NamespaceNetwork network = NamespaceNetwork.create(3);
-             RunningCluster running = RunningCluster.withProductionLease(temp.toRealPath(), network)) {
+             RunningCluster running = RunningCluster.launch(ClusterBuilder.in(temp.toRealPath()).network(network)
+                     .replication(Replication.QUORUM).create(), FailsafeIT::addRouter)) {
             running.changeConfig(Map.of("failsafe_mode", true));
             LocalAgent primary = running.primary();
             running.await("every member has the list", () -> running.cluster().agents().stream()
@@ -52,6 +60,9 @@ class FailsafeIT {
                     assertEquals(Optional.empty(), writer.failure());
                     assertTrue(isFailsafe(primary));
                     assertEquals(200, primary.rest().get("/primary").orElseThrow().status());
+                    for (LocalAgent agent : running.cluster().agents()) {
+                        assertRoutesToPrimary(running, agent);
+                    }
 
                     for (LocalAgent agent : blocked) {
                         nft(network, running, agent, "delete table inet raft");
@@ -71,6 +82,19 @@ class FailsafeIT {
             running.awaitWrites();
             assertNotEquals(primary, running.primary());
             running.assertNothingLost();
+        }
+    }
+
+    private static void addRouter(LocalAgent agent) {
+        YamlSettings.edit(agent, settings -> settings.add("router",
+                Map.of("listen", agent.site().host() + ":" + ROUTER_PORT, "allow", List.of("198.18.0.0/15"))));
+    }
+
+    private static void assertRoutesToPrimary(RunningCluster running, LocalAgent router) throws SQLException {
+        String url = "jdbc:postgresql://" + router.site().host() + ":" + ROUTER_PORT
+                + "/postgres?targetServerType=primary&loginTimeout=10";
+        try (Connection connection = DriverManager.getConnection(url, running.cluster().login())) {
+            assertTrue(connection.isValid(10));
         }
     }
 

@@ -63,7 +63,7 @@ final class RunningCluster implements AutoCloseable {
         return launch(LongLease.cluster(builder), prepared);
     }
 
-    private static RunningCluster launch(LocalCluster cluster, Preparation prepared) {
+    static RunningCluster launch(LocalCluster cluster, Preparation prepared) {
         try {
             for (LocalAgent agent : cluster.agents()) {
                 prepared.of(agent);

@@ -7,6 +7,7 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaseId;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.RouteReport;
 import io.matriarch.cluster.StoredKey;
 import io.matriarch.cluster.UpgradeOperation;
 import io.matriarch.cluster.Versioned;
@@ -17,10 +18,30 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RouteRulesTest {
+
+    @Test
+    void aPrimaryInFailsafeModeGetsClientsAlthoughTheStandbysSeeNoLock() {
+        Situations.Node standby = Situations.replica();
+        standby.cluster.leader = Optional.empty();
+        assertEquals(100, lead(standby).revision());
+        standby.given = Optional.of(Situations.NOW.plus(Duration.ofSeconds(2)));
+        assertEquals(0, lead(standby).revision(), "a router takes the lead from the highest revision");
+
+        Situations.Node primary = Situations.primary();
+        primary.cluster.leader = Optional.empty();
+        primary.promised = standby.given;
+        assertEquals(Optional.of("a"), lead(primary).leader());
+    }
+
+    private static RouteReport.Lead lead(Situations.Node node) {
+        return RouteRules.report("main", node.status(), Situations.NOW, Map.of(), InetAddress.getLoopbackAddress(),
+                Optional.empty()).lead();
+    }
 
     /** Routers wait twice as long as the reported outage. */
     @ParameterizedTest

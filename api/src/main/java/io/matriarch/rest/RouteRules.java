@@ -74,7 +74,11 @@ public final class RouteRules {
 
     /** Without the store a primary may go on in failsafe mode or in a pause; then nobody else knows that it leads. */
     private static RouteReport.Lead lead(NodeStatus status, Tick now, boolean primary) {
-        return status.freshCluster(now).map(view -> new RouteReport.Lead(view.revision().value(), view.leader().map(lock -> lock.holder().value()),
+        // The lock may have expired in the store meanwhile. That must not outweigh the primary's own report.
+        Optional<ClusterView> telling = status.freshCluster(now)
+                .filter(view -> view.leader().isPresent() || !status.isFailsafeAt(now));
+        return telling.map(view -> new RouteReport.Lead(view.revision().value(),
+                        view.leader().map(lock -> lock.holder().value()),
                         view.leader().map(lock -> lock.epoch().value()).orElse(0L), view.hold().filter(hold -> view.isHeld()).map(hold -> hold.since().value()),
                         UpgradeOperation.in(view).filter(UpgradeOperation::stopsWrites)
                                 .flatMap(UpgradeOperation::extraHold)

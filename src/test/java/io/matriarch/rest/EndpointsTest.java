@@ -183,6 +183,12 @@ class EndpointsTest {
                 of("the candidate does not run", f -> f.answers.put(Situations.B, new PeerReport(Situations.NOW, false,
                         PostgresRole.REPLICA, Lsn.ZERO, Timeline.UNKNOWN, false, Map.of())), FAILOVER, "{'candidate':'b'}",
                         "412 failover is not possible: no good candidates have been found"),
+                of("a primary leads by promises", f -> {
+                    f.node.cluster.leader = Optional.empty();
+                    f.node.given = Optional.of(Situations.NOW.plus(Situations.TTL));
+                }, FAILOVER, "{'candidate':'b'}", "412 the primary runs in failsafe mode, without the store. Restore"
+                        + " its connections to the Raft peers, or replace it with: matriarch edit-config -s"
+                        + " failsafe_mode=false"),
                 of("the candidate must not be promoted",
                         f -> f.node.cluster.put(Situations.member("b", Map.of("nofailover", true), Map.of())), FAILOVER,
                         "{'candidate':'b'}", "412 failover is not possible: no good candidates have been found")));

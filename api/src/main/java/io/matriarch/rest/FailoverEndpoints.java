@@ -65,6 +65,11 @@ final class FailoverEndpoints {
         if (order.switchover() && !switchover) {
             LOG.warn("received failover request for a named leader: performing a switchover instead");
         }
+        boolean promised = ports.board().read().filter(own -> own.isFailsafeAt(ports.ticker().now())).isPresent();
+        if (promised && view.leader().isEmpty()) {
+            throw Refusal.text(412, "the primary runs in failsafe mode, without the store. Restore its connections"
+                    + " to the Raft peers, or replace it with: matriarch edit-config -s failsafe_mode=false");
+        }
         if (order.at().isEmpty()) {
             eligibility.check(order, view);
         }

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 @Internal
 public final class Messages {
 
+    private static final String FAILSAFE = "A primary runs in failsafe mode, without the store. Restore its connections"
+            + " to the Raft peers, and restart no agent until then.";
+
     private static final double MILLIS = 1000.0;
 
     private final Assessment state;
@@ -70,7 +73,8 @@ public final class Messages {
             case HOLDER_UNREACHABLE -> unknown + observer() + " cannot reach " + leader + ", which holds the leader lock.";
             case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
             case MINORITY -> unknown + observer() + " cannot reach " + unreachable() + ", and has no majority.";
-            case UNFENCED -> unknown + (leader.isEmpty() ? "No member holds the leader lock" : leader + " has taken the leader lock")
+            case UNFENCED -> isFailsafe() ? unknown + FAILSAFE
+                    : unknown + (leader.isEmpty() ? "No member holds the leader lock" : leader + " has taken the leader lock")
                     + ", but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
             case NO_MEMBERS -> "The store has no member of cluster " + state.cluster() + ". Check the cluster name, and that an agent is running.";
@@ -116,6 +120,10 @@ public final class Messages {
     /** Returns what can be restored, and when that was last proven; nothing without managed backups. */
     public List<String> backups() {
         return state.backups().map(status -> BackupMessages.lines(status, time)).orElse(List.of());
+    }
+
+    private boolean isFailsafe() {
+        return state.members().stream().flatMap(member -> member.status().stream()).anyMatch(MemberStatus::failsafe);
     }
 
     public String fault(Fault fault) {

@@ -124,6 +124,14 @@ class ExplainFaultsTest {
     }
 
     @Test
+    void inFailsafeModeNoAgentIsToBeRestarted() {
+        world.leader = Optional.empty();
+        unreachable("a");
+        replica("b", ", \"failsafe_mode_is_active\": true");
+        assertExplains(3, List.of("runs in failsafe mode", "restart no agent"), "Writes fail", "--candidate");
+    }
+
+    @Test
     void inAPauseAnUnreachableMemberMayBeAPrimaryWithoutTheLock() {
         world.leader = Optional.empty();
         world.config.put("pause", true);

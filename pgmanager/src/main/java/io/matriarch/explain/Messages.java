@@ -74,7 +74,8 @@ public final class Messages {
             case PRIMARY_WITHOUT_LOCK -> unknown + leader + " reports that it is the primary, but its leader lock cannot be confirmed from here.";
             case MINORITY -> unknown + observer() + " cannot reach " + unreachable() + ", and has no majority.";
             case UNFENCED -> isFailsafe() ? unknown + FAILSAFE
-                    : unknown + (leader.isEmpty() ? "No member holds the leader lock" : leader + " has taken the leader lock")
+                    : unknown + (leader.isEmpty() ? "No member holds the leader lock"
+                    : leader + " has taken the leader lock")
                     + ", but an unreachable member may still be a primary.";
             case NOTHING_KNOWN -> unknown + observer() + " cannot read the store, and knows no member.";
             case NO_MEMBERS -> "The store has no member of cluster " + state.cluster() + ". Check the cluster name, and that an agent is running.";

@@ -176,6 +176,9 @@ final class Situations {
     }
 
     private static HaSettings settings() {
-        return HaSettings.of(A, settings -> settings.leaderLease = Duration.ofMillis(2500));
+        return HaSettings.of(A, settings -> {
+            settings.leaderLease = Duration.ofMillis(2500);
+            settings.maxLeaderLease = TTL;
+        });
     }
 }

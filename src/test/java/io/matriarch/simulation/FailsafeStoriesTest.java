@@ -119,16 +119,16 @@ class FailsafeStoriesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aPrimaryThatHangsDuringAnOutageIsReplaced(boolean volume) {
+    @ValueSource(strings = {"volume", "postmaster", "server"})
+    void aPrimaryThatHangsDuringAnOutageIsReplaced(String what) {
         try (Story story = new Story(3, ON)) {
             Host primary = story.primary();
             block(story, primary);
             story.pass(8);
-            if (volume) {
-                story.nemesis().disturbances().hang(primary, 100 * SECOND, false);
-            } else {
-                primary.server().orElseThrow().life().freeze(100 * SECOND);
+            switch (what) {
+                case "volume" -> story.nemesis().disturbances().hang(primary, 100 * SECOND, false);
+                case "postmaster" -> story.nemesis().disturbances().freezePostmaster(primary, 100 * SECOND);
+                default -> primary.server().orElseThrow().life().freeze(100 * SECOND);
             }
             story.until("a successor", 45, () -> story.world().locks().current().isPresent());
         }
@@ -155,6 +155,7 @@ class FailsafeStoriesTest {
             SimulatedAgent agent = story.replicas().get(0).agent().orElseThrow();
             assertFalse(agent.promises(story.primary().name(), Duration.ofHours(1)));
             assertTrue(agent.promises(story.primary().name(), Duration.ofSeconds(30)));
+            assertTrue(agent.board().read().orElseThrow().promised().isPresent(), "shown before the next tick");
         }
     }
 

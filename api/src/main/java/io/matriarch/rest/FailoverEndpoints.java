@@ -7,6 +7,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.dcs.WriteResult;
 import io.matriarch.ha.DroppedRequest;
+import io.matriarch.ha.FailsafeList;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.util.List;
@@ -65,7 +66,8 @@ final class FailoverEndpoints {
         if (order.switchover() && !switchover) {
             LOG.warn("received failover request for a named leader: performing a switchover instead");
         }
-        boolean promised = ports.board().read().filter(own -> own.isFailsafeAt(ports.ticker().now())).isPresent();
+        boolean promised = ports.board().read().filter(own -> FailsafeList.isEmbedded(own.settings())
+                && own.isFailsafeAt(ports.ticker().now())).isPresent();
         if (promised && view.leader().isEmpty()) {
             throw Refusal.text(412, "the primary runs in failsafe mode, without the store. Restore its connections"
                     + " to the Raft peers, or replace it with: matriarch edit-config -s failsafe_mode=false");

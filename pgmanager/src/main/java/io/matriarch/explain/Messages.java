@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 @Internal
 public final class Messages {
 
-    private static final String FAILSAFE = "A primary runs in failsafe mode, without the store. Restore its connections"
-            + " to the Raft peers, and restart no agent until then.";
+    private static final String FAILSAFE = "A primary may run in failsafe mode, without the store. If it does, restore"
+            + " its connections to the store, and restart no agent until then.";
 
     private static final double MILLIS = 1000.0;
 

@@ -46,6 +46,11 @@ public record Vitals(VolumeState lastWrite, Duration writePending, Duration post
         return isWaitingForVolume() && lastWrite == VolumeState.WRITABLE ? VolumeState.UNKNOWN : lastWrite;
     }
 
+    /** Checks whether the volume or the postmaster has made no progress for several seconds. */
+    public boolean isStalled() {
+        return withoutProgress.compareTo(HANGS_AFTER) >= 0 || postmasterFrozen.compareTo(HANGS_AFTER) >= 0;
+    }
+
     /** Returns what the member tells the others. */
     public StallReport report() {
         return new StallReport(volume(), stalledRecently);

@@ -7,8 +7,8 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.ha.FailsafeList;
 import io.matriarch.ha.LockHold;
 import io.matriarch.ha.Observation;
+import io.matriarch.ha.PostgresStatus;
 import io.matriarch.ha.Tick;
-import io.matriarch.ha.VolumeState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class EmbeddedFailsafe {
     private Observation lastSeen;
     private Map<String, Object> fields = Map.of();
     private Tick nextRound;
-    /** When a tick last saw a primary that answers and can write. */
+    /** When a tick last saw a primary that answers, however late, and can write. */
     private Tick healthyAt;
 
     EmbeddedFailsafe(HaPorts ports, LeaderLockKeeper keeper) {
@@ -103,7 +103,9 @@ final class EmbeddedFailsafe {
 
     private synchronized void adopt(Observation seen, Map<String, String> members, Duration longest) {
         lastSeen = seen;
-        if (seen.postgres().isRunningPrimary() && seen.postgres().vitals().report().volume() != VolumeState.HANGING) {
+        PostgresStatus server = seen.postgres();
+        boolean answers = server.isRunningPrimary() || server.vitals().slow() || server.refusesAgent();
+        if (answers && !server.vitals().isStalled()) {
             healthyAt = seen.now();
         }
         list = members;

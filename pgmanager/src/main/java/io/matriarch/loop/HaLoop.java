@@ -208,8 +208,11 @@ public final class HaLoop {
             }
             lasting = FailsafePromise.withMargin(ttl);
         }
-        return !leads && keeper.promise().give(leader, slots, lasting, () -> keeper.hold().lock().isPresent())
-                ? AgentControl.FailsafeAnswer.PROMISED : AgentControl.FailsafeAnswer.LEADING;
+        if (leads || !keeper.promise().give(leader, slots, lasting, () -> keeper.hold().lock().isPresent())) {
+            return AgentControl.FailsafeAnswer.LEADING;
+        }
+        ports.board().promised(keeper.promise().lasting());
+        return AgentControl.FailsafeAnswer.PROMISED;
     }
 
     private Tick publish(Observation seen, Decision decision) {

@@ -40,6 +40,11 @@ public record NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick cluster
         return new NodeStatus(taken, cluster, clusterSeen, dcsLastSeen, now, promised, postgres, task, settings, tags, decision, nextTick, lease);
     }
 
+    NodeStatus withPromise(Optional<Tick> until) {
+        return new NodeStatus(taken, cluster, clusterSeen, dcsLastSeen, lock, until, postgres, task, settings, tags,
+                decision, nextTick, lease);
+    }
+
     /** The view, unless it has aged beyond {@code ttl}. */
     public Optional<ClusterView> freshCluster(Tick now) {
         return now.since(clusterSeen).compareTo(settings.ttl()) < 0 ? cluster : Optional.empty();

@@ -24,6 +24,11 @@ public final class StatusBoard {
         listener.run();
     }
 
+    /** Shows a new promise at once. The one that the last tick saw may end before the next tick. */
+    synchronized void promised(Optional<Tick> until) {
+        status = status.withPromise(until);
+    }
+
     /** Notes that this agent removes the keys of its cluster from the store before its first tick. */
     public void announceRemoval() {
         removalPending = true;

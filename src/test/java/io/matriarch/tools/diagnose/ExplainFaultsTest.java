@@ -128,7 +128,7 @@ class ExplainFaultsTest {
         world.leader = Optional.empty();
         unreachable("a");
         replica("b", ", \"failsafe_mode_is_active\": true");
-        assertExplains(3, List.of("runs in failsafe mode", "restart no agent"), "Writes fail", "--candidate");
+        assertExplains(3, List.of("may run in failsafe mode", "restart no agent"), "Writes fail", "--candidate");
     }
 
     @Test

@@ -278,6 +278,7 @@ class HandOverIT extends TwoMembers {
      * signal lets it do so, it does not delay the checkpoint, and is rightly left running.
      */
     private void fillSocket(long walsender) throws Exception {
+        a.sql("CHECKPOINT"); // only flushed WAL is sent, and an asynchronous commit has flushed none
         String position = "SELECT sent_lsn FROM pg_stat_replication WHERE pid = " + walsender;
         String before;
         do {

@@ -37,6 +37,7 @@ final class FakeDcs implements Dcs {
     Optional<ClusterView> view = Optional.empty();
     WriteResult result = new WriteResult.Applied(new Revision(20));
     Runnable afterWrite = () -> { };
+    Runnable whileRead = () -> { };
     /** A lease that keeps its duration, whatever is asked for. */
     LeaseId stubborn = LeaseId.NONE;
 
@@ -62,6 +63,7 @@ final class FakeDcs implements Dcs {
     @Override
     public Optional<ClusterView> view(Duration maximumAge, Duration timeout) {
         calls.add("view " + maximumAge.toMillis() + " within " + timeout.toMillis());
+        whileRead.run();
         return view;
     }
 

@@ -28,6 +28,7 @@ final class Loops {
     final StatusBoard board = new StatusBoard(keeper::hold);
     final List<String> asked = new ArrayList<>();
     final Map<MemberName, CutVote> votes = new HashMap<>();
+    final Map<MemberName, PeerReport> heard = new HashMap<>();
     final HaPorts ports;
     HaSettings settings;
     int reloads;
@@ -52,6 +53,11 @@ final class Loops {
                                                Set<MemberName> welcome, Duration patience) {
             asked.add(needed + " " + welcome);
             return Map.of();
+        }
+
+        @Override
+        public Map<MemberName, PeerReport> heard() {
+            return Map.copyOf(heard);
         }
 
         @Override

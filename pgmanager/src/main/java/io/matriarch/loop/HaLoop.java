@@ -258,7 +258,7 @@ public final class HaLoop {
 
     private Observation observe() {
         Observation seen =
-                observer.observe(desk.intent(), effector.peers(), memory, effector.cuts(), effector.synced());
+                observer.observe(desk.intent(), effector::peers, memory, effector.cuts(), effector.synced());
         return standbys.findings().addTo(seen); // read last, to include each reconnect that the server shows
     }
 

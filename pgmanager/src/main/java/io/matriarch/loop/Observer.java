@@ -56,16 +56,19 @@ final class Observer {
     }
 
     /**
+     * @param heard  the newest answers of the other members
      * @param cuts   votes to show
      * @param synced a view from before this revision does not show what this agent has written
      */
-    Observation observe(OperatorIntent intent, Map<MemberName, PeerReport> peers, HaMemory memory,
+    Observation observe(OperatorIntent intent, Supplier<Map<MemberName, PeerReport>> heard, HaMemory memory,
                         Map<MemberName, CutVote> cuts, Revision synced) {
         Deadline deadline = new Deadline(ports.ticker(), keeper);
         // A server that was started meanwhile may accept writes before it is looked at.
         boolean urgent = (mayWrite || Observation.isBecomingPrimary(ports.postgres().task())) && !memory.paused();
         Optional<ClusterView> view = view(v -> isCalm(v, ports.settings().settings(config), intent, synced),
                 () -> deadline.patient(VIEW_TIMEOUT, urgent));
+        // A slow read of the store takes long enough for answers to arrive.
+        Map<MemberName, PeerReport> peers = heard.get();
         view.ifPresent(lease::seen);
         view.filter(known -> UpgradeOperation.floorIn(known).isPresent()).flatMap(UpgradeOperation::in).flatMap(UpgradeOperation::release)
                 .ifPresent(release -> ports.postgres().upgradeSite().ifPresent(site -> site.expect(release)));

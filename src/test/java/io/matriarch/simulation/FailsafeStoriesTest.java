@@ -118,6 +118,37 @@ class FailsafeStoriesTest {
         }
     }
 
+    @Test
+    void aSlowPrimaryOutlastsAnOutageAndGetsItsLockAgain() {
+        try (Story story = new Story(3, ON)) {
+            Host primary = story.primary();
+            int generation = generation(primary);
+            block(story, primary);
+            story.pass(8);
+            primary.server().orElseThrow().life().stalls().answerSlowly(30 * SECOND);
+            story.pass(25);
+            story.world().raft().unblock();
+            story.until("a lock", 10, () -> story.world().locks().current().isPresent());
+            story.whole(30);
+            assertEquals(primary, story.primary());
+            assertEquals(generation, generation(primary), story::journal);
+        }
+    }
+
+    /** Without a session the agent cannot take the lock again, so the promises would keep it free for good. */
+    @Test
+    void aPrimaryThatRejectsItsAgentDoesNotKeepTheLockFree() {
+        try (Story story = new Story(3, ON)) {
+            Host primary = story.primary();
+            block(story, primary);
+            story.pass(8);
+            primary.server().orElseThrow().life().stalls().refuseAgent(100 * SECOND);
+            story.pass(2);
+            story.world().raft().unblock();
+            story.until("a lock", 30, () -> story.world().locks().current().isPresent());
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"volume", "postmaster", "server"})
     void aPrimaryThatHangsDuringAnOutageIsReplaced(String what) {

@@ -20,6 +20,8 @@ final class ServerStalls {
     private long stuckUntil = NEVER;
     private long frozenSince = NEVER;
     private long frozenUntil = NEVER;
+    private long slowUntil = NEVER;
+    private long refusesUntil = NEVER;
 
     ServerStalls(EventLoop loop) {
         this.loop = loop;
@@ -39,6 +41,16 @@ final class ServerStalls {
             frozenSince = loop.now();
             frozenUntil = loop.now() + time;
         }
+    }
+
+    /** Lets the status query of a primary be late for a while, although it makes progress. */
+    void answerSlowly(long time) {
+        slowUntil = loop.now() + time;
+    }
+
+    /** Lets a primary reject the login of its agent for a while. */
+    void refuseAgent(long time) {
+        refusesUntil = loop.now() + time;
     }
 
     /** Notes that the processes were killed. Those that wait for the volume remain until it returns. */
@@ -83,7 +95,11 @@ final class ServerStalls {
                 facts.mayWrite |= status.role() == PostgresRole.PRIMARY;
                 facts.walEnd = Lsn.ZERO;
             }
-            if (hangs() && silences && status.isRunningPrimary()) {
+            boolean slow = loop.now() < slowUntil;
+            boolean refuses = loop.now() < refusesUntil;
+            if ((hangs() && silences || slow || refuses) && status.isRunningPrimary()) {
+                facts.vitals = facts.vitals.withSlow(slow);
+                facts.refusesAgent = refuses;
                 facts.connectable = false;
                 facts.flushed = Lsn.ZERO;
                 facts.replicas = List.of();

@@ -104,7 +104,7 @@ final class EmbeddedFailsafe {
     private synchronized void adopt(Observation seen, Map<String, String> members, Duration longest) {
         lastSeen = seen;
         PostgresStatus server = seen.postgres();
-        boolean answers = server.isRunningPrimary() || server.vitals().slow() || server.refusesAgent();
+        boolean answers = server.isRunningPrimary() || server.vitals().slow();
         if (answers && !server.vitals().isStalled()) {
             healthyAt = seen.now();
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -185,7 +186,10 @@ class FailsafeStoriesTest {
         try (Story story = new Story(3, ON)) {
             SimulatedAgent agent = story.replicas().get(0).agent().orElseThrow();
             assertFalse(agent.promises(story.primary().name(), Duration.ofHours(1)));
+            AtomicBoolean announced = new AtomicBoolean();
+            agent.board().onPublish(() -> announced.set(true));
             assertTrue(agent.promises(story.primary().name(), Duration.ofSeconds(30)));
+            assertTrue(announced.get(), "the routers that wait are answered");
             assertTrue(agent.board().read().orElseThrow().promised().isPresent(), "shown before the next tick");
         }
     }

@@ -27,6 +27,7 @@ public final class StatusBoard {
     /** Shows a new promise at once. The one that the last tick saw may end before the next tick. */
     synchronized void promised(Optional<Tick> until) {
         status = status.withPromise(until);
+        listener.run();
     }
 
     /** Notes that this agent removes the keys of its cluster from the store before its first tick. */

@@ -145,8 +145,27 @@ class FailsafeStoriesTest {
             story.pass(8);
             primary.server().orElseThrow().life().stalls().refuseAgent(100 * SECOND);
             story.pass(2);
+            assertTrue(story.world().locks().current().isEmpty(), story::journal);
             story.world().raft().unblock();
             story.until("a lock", 30, () -> story.world().locks().current().isPresent());
+            story.until("a primary", 30, () -> story.world().hosts().stream().anyMatch(FailsafeStoriesTest::leads));
+        }
+    }
+
+    @Test
+    void aPrimaryThatRejectsItsAgentOutlastsAnOutage() {
+        try (Story story = new Story(3, ON)) {
+            Host primary = story.primary();
+            int generation = generation(primary);
+            primary.server().orElseThrow().life().stalls().refuseAgent(45 * SECOND);
+            story.pass(20);
+            block(story, primary);
+            story.pass(20);
+            story.world().raft().unblock();
+            story.pass(10);
+            story.whole(30);
+            assertEquals(primary, story.primary());
+            assertEquals(generation, generation(primary), story::journal);
         }
     }
 

@@ -104,7 +104,10 @@ final class EmbeddedFailsafe {
     private synchronized void adopt(Observation seen, Map<String, String> members, Duration longest) {
         lastSeen = seen;
         PostgresStatus server = seen.postgres();
-        boolean answers = server.isRunningPrimary() || server.vitals().slow();
+        boolean isSlow = server.vitals().slow() && !server.guard().suspended();
+        // Taking the lock again needs a session, so the promises would keep a free lock from every member.
+        boolean lockIsFree = seen.cluster().filter(view -> view.leader().isEmpty()).isPresent();
+        boolean answers = server.isRunningPrimary() || isSlow || (server.refusesAgent() && !lockIsFree);
         if (answers && !server.vitals().isStalled()) {
             healthyAt = seen.now();
         }

@@ -138,6 +138,18 @@ class PeerTimersTest {
     }
 
     @Test
+    void oneStallIsNoStarvationButThreeDelaysAre() {
+        wake(1_000);
+        assertTrue(timers.stretch() > 2);
+        assertFalse(timers.isStarved());
+        wake(100);
+        wake(100);
+        assertTrue(timers.isStarved());
+        now += 16_000;
+        assertFalse(timers.isStarved());
+    }
+
+    @Test
     void aThreadThatRatisBlocksIsNoPressure() {
         wake(0);
         now += 10_000;

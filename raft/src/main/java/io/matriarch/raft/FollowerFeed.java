@@ -25,13 +25,16 @@ final class FollowerFeed extends GrpcLogAppender {
         RatisInternals.APPEND_TIMER.set(this, timeouts);
     }
 
-    /** Ratis doubles the heartbeats for a follower that is late. Under pressure, it gets fewer. */
+    /**
+     * Ratis doubles the heartbeats for a follower that is late. A starved leader sends fewer. After a single stall it
+     * must not: that stretch ends between two heartbeats, and the leader would seem to have lost its majority.
+     */
     @Override
     public long getHeartbeatWaitTimeMs() {
         long usual = super.getHeartbeatWaitTimeMs();
         long sentAgo = getFollower().getLastHeartbeatSendTime().elapsedTimeMs();
         boolean unanswered = sentAgo < getFollower().getLastRpcResponseTime().elapsedTimeMs();
-        return unanswered && timers.stretch() > 1 ? Math.max(usual, timers.electionMillis() / 4 - sentAgo) : usual;
+        return unanswered && timers.isStarved() ? Math.max(usual, timers.electionMillis() / 4 - sentAgo) : usual;
     }
 
     @Override

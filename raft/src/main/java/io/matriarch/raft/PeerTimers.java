@@ -267,6 +267,11 @@ final class PeerTimers {
         return Math.min(MOST_STRETCH, Math.max(acute, lasting > 1 ? lasting * BUSIER_THREADS : 1));
     }
 
+    /** Checks whether the timers are stretched by delays that recur. */
+    synchronized boolean isStarved() {
+        return pressure.lasting(nanoTime.getAsLong()).toMillis() > USUAL_PATIENCE_MILLIS;
+    }
+
     long stretched(long millis) {
         return Math.round(millis * stretch());
     }

@@ -153,6 +153,22 @@ class FailsafeStoriesTest {
     }
 
     @Test
+    void anUnsteadyStoreDoesNotLetARejectedAgentKeepTheLockFree() {
+        try (Story story = new Story(3, ON)) {
+            Host primary = story.primary();
+            int generation = generation(primary);
+            primary.server().orElseThrow().life().stalls().refuseAgent(100 * SECOND);
+            for (int outage = 0; outage < 4; outage++) {
+                block(story, primary);
+                story.pass(6);
+                story.world().raft().unblock();
+                story.pass(4);
+            }
+            assertNotEquals(generation, generation(primary), story::journal);
+        }
+    }
+
+    @Test
     void aPrimaryThatRejectsItsAgentOutlastsAnOutage() {
         try (Story story = new Story(3, ON)) {
             Host primary = story.primary();

@@ -45,6 +45,8 @@ final class EmbeddedFailsafe {
     private Tick nextRound;
     /** When a tick last saw a primary that answers, however late, and can write. */
     private Tick healthyAt;
+    /** In the latest view that the store has given. */
+    private boolean lockWasFree;
 
     EmbeddedFailsafe(HaPorts ports, LeaderLockKeeper keeper) {
         this.ports = ports;
@@ -106,8 +108,8 @@ final class EmbeddedFailsafe {
         PostgresStatus server = seen.postgres();
         boolean isSlow = server.vitals().slow() && !server.guard().suspended();
         // Taking the lock again needs a session, so the promises would keep a free lock from every member.
-        boolean lockIsFree = seen.cluster().filter(view -> view.leader().isEmpty()).isPresent();
-        boolean answers = server.isRunningPrimary() || isSlow || (server.refusesAgent() && !lockIsFree);
+        lockWasFree = seen.cluster().map(view -> view.leader().isEmpty()).orElse(lockWasFree);
+        boolean answers = server.isRunningPrimary() || isSlow || (server.refusesAgent() && !lockWasFree);
         if (answers && !server.vitals().isStalled()) {
             healthyAt = seen.now();
         }

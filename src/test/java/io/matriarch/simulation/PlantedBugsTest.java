@@ -44,7 +44,7 @@ class PlantedBugsTest {
             Map.entry("LAST_PAGE_NOT_READ", 2),
             Map.entry("LATE_PROMOTE", 28),
             Map.entry("LEADER_DROPS_SLOTS_BY_ITS_TAGS", 2),
-            Map.entry("LONGER_LEASE_COUNTS_BEFORE_IT_IS_APPLIED", 157),
+            Map.entry("LONGER_LEASE_COUNTS_BEFORE_IT_IS_APPLIED", 22),
             Map.entry("LSN_COMPARED_BEFORE_THE_CUT", 19),
             Map.entry("PERMIT_OLDER_THAN_A_STALL", 128),
             Map.entry("POSITIONS_NOT_COMPARED", 35),

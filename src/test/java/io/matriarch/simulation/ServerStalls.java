@@ -97,7 +97,7 @@ final class ServerStalls {
             }
             boolean slow = loop.now() < slowUntil;
             boolean refuses = loop.now() < refusesUntil;
-            if ((hangs() && silences || slow || refuses) && status.isRunningPrimary()) {
+            if (((hangs() && silences) || slow || refuses) && status.isRunningPrimary()) {
                 facts.vitals = facts.vitals.withSlow(slow);
                 facts.refusesAgent = refuses;
                 facts.connectable = false;

@@ -58,6 +58,13 @@ class LauncherIT {
         assertEquals(fields, arguments.contains("--enable-final-field-mutation=ALL-UNNAMED"), arguments.toString());
     }
 
+    @ParameterizedTest
+    @CsvSource({"17.0.99, VFORK", "24.0.2, VFORK", "25.0.1, FORK", "27-ea, FORK"})
+    void aForeignJavaStartsProgramsWithoutItsHelper(String version, String mechanism) throws Exception {
+        List<String> arguments = run(Map.of("JAVA_HOME", javaOf("other", version).toString()), "roll");
+        assertTrue(arguments.contains("-Djdk.lang.Process.launchMechanism=" + mechanism), arguments.toString());
+    }
+
     @Test
     void asPatroniItIsAnAgent() throws Exception {
         Path link = Files.createSymbolicLink(temp.resolve("patroni"), home.resolve("bin/matriarch"));

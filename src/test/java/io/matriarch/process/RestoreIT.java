@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.harness.Needs;
 import io.matriarch.harness.Part;
 import io.matriarch.harness.Program;
+import io.matriarch.postgres.DurableFiles;
 import io.matriarch.tools.drill.LocalAgent;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,6 +40,9 @@ class RestoreIT {
             String target = backedUp.now();
             backedUp.sql("DROP TABLE orders", "CREATE TABLE later AS SELECT 7 n");
             backedUp.succeed("restore", "--to", target, "--plan");
+            for (LocalAgent member : backedUp.cluster().agents()) {
+                DurableFiles.write(member.site().dataDir().resolve("server.crt"), member.name(), false);
+            }
 
             String unconfirmed = backedUp.attempt("restore", "--to", target).output();
             assertEquals("1000", backedUp.onCopy(unconfirmed, ROWS));
@@ -49,16 +54,24 @@ class RestoreIT {
             assertTrue(backedUp.logs().contains("replica has been created using backup"), "the former primary clones from the repository");
             backedUp.await("a backup follows", () -> backedUp.logs().contains("backup: the cluster was restored"));
             backedUp.succeed("explain");
+            assertOwnCertificates(backedUp);
 
             backedUp.succeed("restore", "undo", "--force");
             assertEquals("7 false", backedUp.sql("SELECT n || ' ' || (to_regclass('orders') IS NOT NULL) FROM later"));
             backedUp.awaitReplicas(2);
+            assertOwnCertificates(backedUp);
             backedUp.succeed("restore", "finish", "--force");
             backedUp.await("the kept data is removed", () -> backedUp.leftovers().isEmpty());
             assertFalse(backedUp.logs().contains("copied the WAL after the fork"), "an operator gave that WAL up");
             backedUp.succeed("backup", "test");
             backedUp.succeed("backup", "list");
             assertFalse(backedUp.logs().contains(BackedUpCluster.PASSPHRASE));
+        }
+    }
+
+    private static void assertOwnCertificates(BackedUpCluster backedUp) throws IOException {
+        for (LocalAgent member : backedUp.cluster().agents()) {
+            assertEquals(member.name(), Files.readString(member.site().dataDir().resolve("server.crt")));
         }
     }
 

@@ -27,6 +27,11 @@ public record CarriedFiles(DataDirectory live) {
         Path of(Path link) throws IOException;
     }
 
+    /** Checks whether an entry at the top of a data directory is PostgreSQL's own. */
+    static boolean belongsToData(Path name) {
+        return name.toString().matches(OF_THE_DATA);
+    }
+
     private Path place() {
         return live.sibling("carried");
     }

@@ -283,6 +283,9 @@ final class Rejoin {
         parts.rewind().saveUnarchivedWal(work); // first, because archiving it may make the room
         checkPlace(!mayRemove);
         try {
+            boolean lacksRoom = mayRemove && CopyRoom.obstacle(parts.dataDirectory()).isPresent();
+            new OwnFiles(parts.dataDirectory(), parts.files())
+                    .save(copying, lacksRoom ? OwnFiles.Logs.KEEP_WHAT_FITS : OwnFiles.Logs.KEEP);
             Path aside = mayRemove ? CopyRoom.make(parts.dataDirectory(), data -> isContained(data, source))
                     : parts.dataDirectory().asides().moveAside();
             if (Files.exists(aside)) {

@@ -158,10 +158,13 @@ public final class Rewind {
 
     /** Rewinds the stopped data directory, once the upstream has a checkpoint on its timeline. */
     void run(Work work, UpstreamServer upstream, ServerSettings settings) throws OperationFailedException {
+        OwnFiles own = new OwnFiles(dataDirectory, files);
         work.preparing(true);
         try {
+            own.save(settings, OwnFiles.Logs.KEEP_WHAT_FITS);
             rewind(work, upstream, settings);
         } finally {
+            own.putBack();
             work.preparing(false);
         }
     }

@@ -338,6 +338,7 @@ public final class Starter {
             throw failure;
         }
         DataAccess.repairMode(dataDirectory.path());
+        new OwnFiles(dataDirectory, files).putBack();
     }
 
     private void refuseHalfRewound() throws OperationFailedException {

@@ -65,7 +65,7 @@
  * {@link AppliedSettings}, {@link IgnoredParameters},
  *     {@link FileProbe}, {@link OwnConfig}
  * <li>Files: {@link DataDirectory}, {@link DataAccess}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
- * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}
+ * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}, {@link OwnFiles}, {@link LogTrim}
  * <li>The ports of the features: {@link Backups}, {@link BackupFiles}, {@link RestoreSite}, {@link UpgradeSite}
  * <li>What starts and rewinds need of backups and upgrades: {@link PgBackRestConfig}, {@link RestoreMark},
  * {@link CarriedFiles}, {@link VersionSettings}

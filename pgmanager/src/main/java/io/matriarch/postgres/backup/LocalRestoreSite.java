@@ -23,6 +23,7 @@ import io.matriarch.postgres.OldData;
 import io.matriarch.postgres.OperationFailedException;
 import io.matriarch.postgres.Operations;
 import io.matriarch.postgres.OuterDirectories;
+import io.matriarch.postgres.OwnFiles;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.RestoreSite;
 import io.matriarch.postgres.ServerProcess;
@@ -335,6 +336,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             work.show(PostgresState.STOPPED);
             if (step.kind() != Operation.RestoreStep.Kind.PROMOTE) {
                 parts.rewind().saveBeforeExchange(work);
+                new OwnFiles(live, parts.files()).save(settings.get(), OwnFiles.Logs.LEAVE);
             }
             return switch (step.kind()) {
                 case GIVE_UP -> giveUp(step.id());

@@ -1,0 +1,62 @@
+package io.matriarch.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogTrimTest {
+
+    private static final long MIB = 1 << 20;
+
+    @TempDir
+    Path logs;
+
+    @Test
+    void nothingIsCutWhileTwiceTheSizeIsFree() throws IOException {
+        log("old", 10);
+        log("new", 20);
+        LogTrim.apply(logs, 60 * MIB);
+        assertEquals(Map.of("old", 10L, "new", 20L), megabytes());
+    }
+
+    @Test
+    void theNewestFilesStayAndALargeOneKeepsItsEnd() throws IOException {
+        log("oldest", 5);
+        log("older", 5);
+        log("old", 30);
+        log("new", 14);
+        LogTrim.apply(logs, 6 * MIB);
+        assertEquals(Map.of("new", 14L, "old", 1L, "older", 5L), megabytes());
+    }
+
+    @Test
+    void aFullVolumeKeepsTheLastLines() throws IOException {
+        log("only", 2);
+        LogTrim.apply(logs, 0);
+        assertEquals(Map.of("only", 2L), megabytes());
+    }
+
+    /** Each file is newer than the one before. */
+    private void log(String name, long megabytes) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(logs.resolve(name).toFile(), "rw")) {
+            file.setLength(megabytes * MIB);
+        }
+        Files.setLastModifiedTime(logs.resolve(name), FileTime.fromMillis(1000L * megabytes().size()));
+    }
+
+    private Map<String, Long> megabytes() throws IOException {
+        Map<String, Long> sizes = new TreeMap<>();
+        for (Path file : DataDirectory.entries(logs)) {
+            sizes.put(file.getFileName().toString(), Files.size(file) / MIB);
+        }
+        return sizes;
+    }
+}

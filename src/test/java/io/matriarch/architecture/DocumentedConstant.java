@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 record DocumentedConstant(String section, String name, String text) {
 
     private static final Pattern PART = Pattern.compile("(?m)^ +// (?<section>.*)|/\\*\\*(?<doc>(?s:.*?))\\*/\\s*"
+            + "(?:@Internal\\s+)?"
             + "(?:public static final String \\w+ = \"(?<value>.*)\"|(?<name>[A-Z][A-Z0-9_]+)\\b)?");
 
     /** Reads the constants of a top-level class, given as {@code ha/Rule}. */

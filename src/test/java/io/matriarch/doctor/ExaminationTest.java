@@ -242,6 +242,8 @@ class ExaminationTest {
         all.put(Check.DATA_UNUSABLE, new Fault(CRITICAL, "Read-only file system", p -> p.plant("a", "disks.unwritable", "Read-only file system")));
         all.put(Check.WAL_LINK, new Fault(WARNING, "a clone could not use /wal",
                 p -> p.plant("a", "disks.wal_link", Map.of("target", "/wal", "note", "/main.waldir-unused"))));
+        all.put(Check.FILE_UNREADABLE, new Fault(WARNING, "cannot read /main/of?root, so rewinds and clones",
+                p -> p.plant("a", "disks.unreadable", List.of("/main/of\nroot"))));
         all.put(Check.POSTMASTER_SILENT, new Fault(CRITICAL, "accepts no new sessions: Read timed out",
                 p -> p.plant("a", "server.silence", "Read timed out")));
         all.put(Check.CERT_END, new Fault(CRITICAL, "expires in 2 days", p -> p.plant("a", "agent.certificates.0.ends", Patient.NOW.getEpochSecond()

@@ -105,6 +105,7 @@ class DoctorCausesIT extends TwoMembers {
         assertFalse(a.run(new Operation.StartReplica(Optional.of(b.asUpstream()), START), () -> true).success());
         String error = facts(a).whyDown().orElseThrow().error();
         assertTrue(error.contains("\"./closed\": Permission denied") && error.contains("pg_read_binary_file"), error);
+        assertEquals(Optional.of(KnownCause.SOURCE_FILE), facts(a).whyDown().orElseThrow().known());
 
         Files.delete(closed);
         a.mustRun(new Operation.CloneFrom(b.asUpstream(), true));

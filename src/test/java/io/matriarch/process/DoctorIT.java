@@ -1,6 +1,7 @@
 package io.matriarch.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.doctor.Check;
@@ -9,6 +10,7 @@ import io.matriarch.harness.Part;
 import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
+import io.matriarch.tools.drill.LocalCluster;
 import io.matriarch.tools.drill.YamlSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +96,39 @@ class DoctorIT {
                 return text.contains("Accepted: slot-unbounded") && !text.contains("librar");
             });
         }
+    }
+
+    @Test
+    void aFileThatPostgresCannotReadIsNamedBeforeAndAfterItBreaksAClone(@TempDir Path dir) throws Exception {
+        try (RunningCluster running = RunningCluster.start(ClusterBuilder.in(dir))) {
+            running.awaitWhole();
+            LocalAgent primary = running.primary();
+            LocalAgent replica = running.replica();
+            Path closed = Files.writeString(primary.site().dataDir().resolve("base/1/1259.bak"), "of root");
+            Files.setPosixFilePermissions(closed, Set.of());
+            String warning = "PostgreSQL's user cannot read " + closed;
+            running.await("the warning", () -> doctor(replica).contains(warning));
+            assertTrue(doctor(replica).contains("file-unreadable " + primary.name()), () -> doctor(replica));
+
+            inProcess(replica, "reinit", LocalCluster.SCOPE, replica.name(), "--force");
+            String advice = "orrect that error on the member that " + replica.name() + " copies from";
+            running.await("the advice", () -> words(inProcess(primary, "explain")).contains(advice));
+            assertFalse(doctor(primary).contains("On " + replica.name() + ": Correct"), () -> doctor(primary));
+            assertEquals(Set.of(), Files.getPosixFilePermissions(closed), "the file is left as it was");
+
+            Files.move(closed, dir.resolve("1259.bak"));
+            running.awaitWhole();
+            running.await("no warning", () -> !DoctorReport.covering(primary.name(),
+                    inProcess(primary, "doctor").text()).contains("file-unreadable"));
+        }
+    }
+
+    private static String doctor(LocalAgent node) {
+        return words(inProcess(node, "doctor"));
+    }
+
+    private static String words(Output output) {
+        return output.text().replaceAll("\\s+", " ");
     }
 
     private static Output sql(LocalAgent member, String database, String statement) {

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.config.Internal;
 import java.util.EnumSet;
 import java.util.Locale;
 
@@ -130,6 +131,12 @@ public enum Check {
     PROGRAM_MISSING,
     /** Warning: Data checksums and {@code wal_log_hints} are both off. */
     REWIND_IMPOSSIBLE,
+    /**
+     * Warning: PostgreSQL's user cannot read [a file in the data directory](operations.md#files-in-the-data-directory),
+     * which breaks rewinds and clones from this member.
+     */
+    @Internal
+    FILE_UNREADABLE,
     /**
      * Critical: A member's replication or rewind user cannot log in to another member, or its agent to its own server.
      * Warning: {@code pg_hba.conf} differs from {@code postgresql.pg_hba} without blocking them.

@@ -15,14 +15,27 @@ import java.util.Optional;
  * @param walLink       present if a clone does not keep the link {@code pg_wal}
  * @param room          absent without data, and in the looks of every minute
  * @param unknownMagic  the magic number of the WAL, if the agent cannot read that format
+ * @param unreadable    some of the paths in the data directory that PostgreSQL's user cannot read
  */
 public record DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
         Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink, Optional<CloneRoom> room,
-        Optional<String> unknownMagic) {
+        Optional<String> unknownMagic, @Internal List<String> unreadable) {
 
     public static final String DATA = "data";
     public static final String WAL = "WAL";
     public static final String RAFT = "the Raft log";
+
+    @Internal
+    public DiskFacts {
+        unreadable = List.copyOf(unreadable);
+    }
+
+    public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
+            Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink,
+            Optional<CloneRoom> room, Optional<String> unknownMagic) {
+        this(volumes, oldestSegment, unwritable, syncMillis, absent, emptyLinks, walLink, room, unknownMagic,
+                List.of());
+    }
 
     public DiskFacts(List<Volume> volumes, String oldestSegment, String unwritable, Optional<Long> syncMillis,
             Optional<AbsentVolumes> absent, List<String> emptyLinks, Optional<WalLink> walLink,

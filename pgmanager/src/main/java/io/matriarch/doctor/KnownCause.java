@@ -34,6 +34,11 @@ public enum KnownCause {
     /** The agent repairs the mode if it can. */
     OPEN_DATA("data directory .* has invalid permissions", "a data directory that others may use",
             "run chmod 0700 on the data directory, or mount its volume with that mode"),
+    /** The severity marks an error that the source's server has sent. */
+    SOURCE_FILE("pg_(basebackup|rewind): error: [^;]*ERROR: +could not (open|stat) (file|directory)[^;]*"
+            + ": Permission denied", "a file that the source of the copy cannot read",
+            "let PostgreSQL's user on the source read that file, or move it out of the data directory. The doctor"
+            + " names the member and the file"),
     LIBRARY("could not access file \"[^\"]*\": No such file|could not load library", "a missing library",
             "install that library, or remove it from shared_preload_libraries"),
     PORT("Address already in use|of postgresql\\.listen is taken", "a port that is in use",
@@ -82,7 +87,7 @@ public enum KnownCause {
             case LIBRARY -> new Remedy.OfPod(Chore.CHANGE_IMAGE, "stop preloading that library, or add it");
             case READ_ONLY -> new Remedy.OfPod(Chore.LOOK_AT_POD, "use a path on a writable volume");
             case MEMORY, SENDERS -> new Remedy.OfPod(Chore.CHANGE_VALUES, cure);
-            case SEMAPHORES, NO_SPACE, OPEN_DATA, PORT, WAL_REMOVED -> null;
+            case SEMAPHORES, NO_SPACE, OPEN_DATA, SOURCE_FILE, PORT, WAL_REMOVED -> null;
         });
     }
 
@@ -93,7 +98,7 @@ public enum KnownCause {
             case PASSWORD -> Optional.of(Remedy.run("matriarch reload " + Words.shell(cluster)));
             case MEMORY, NO_RULE, BAD_RULE, SENDERS ->
                     Optional.of(Remedy.run("matriarch edit-config " + Words.shell(cluster)));
-            case WAL_REMOVED -> Optional.of(Remedy.run("matriarch doctor"));
+            case SOURCE_FILE, WAL_REMOVED -> Optional.of(Remedy.run("matriarch doctor"));
             case FROM_BACKUP, SEMAPHORES, READ_ONLY, CERTIFICATE, OPEN_KEY, OPEN_DATA, LIBRARY, PORT ->
                     Optional.empty();
         };

@@ -17,6 +17,12 @@ final class LayoutChecks {
                         Remedy.run("Mount its volume. If it held only temporary files, create that directory as the"
                                 + " owner of the data. If its tables are lost", "matriarch reinit " + member).on(name));
             }
+            if (!disks.unreadable().isEmpty()) {
+                found.add(Check.FILE_UNREADABLE, Severity.WARNING, name, "PostgreSQL's user cannot read "
+                        + String.join(", ", disks.unreadable()).replaceAll("\\p{Cc}", "?")
+                        + ", so rewinds and clones from this member fail.",
+                        Remedy.of("Let that user read it, or move it out of the data directory").on(name));
+            }
             if (disks.walLink().isEmpty()) {
                 return;
             }

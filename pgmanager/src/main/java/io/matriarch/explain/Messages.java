@@ -211,7 +211,9 @@ public final class Messages {
         }
         Optional<KnownCause> cause = status.get().failure().flatMap(Failure::known);
         boolean hasCommand = cause.flatMap(known -> known.command(state.cluster(), name)).isPresent();
-        return "correct that error on " + name + cause.map(known -> ": " + known.cure()).orElse("")
+        boolean isAtSource = cause.equals(Optional.of(KnownCause.SOURCE_FILE));
+        String place = isAtSource ? "the member that " + name + " copies from" : name.toString();
+        return "correct that error on " + place + cause.map(known -> ": " + known.cure()).orElse("")
                 + (hasCommand ? "" : "; its agent's log has details");
     }
 

@@ -254,6 +254,8 @@ public final class MemberDoctor implements AutoCloseable {
                 local.filter(LocalPostgres::isRunning).isPresent()));
         var room = local.filter(postgres -> everything)
                 .map(postgres -> looks.begin("room", () -> postgres.facts().cloneRoom()));
+        var unreadable = looks.begin("files", () -> absent.isPresent() ? List.<String>of() : UnreadableFiles.in(
+                now.postgresql().dataDir(), everything ? UnreadableFiles.THOROUGH : UnreadableFiles.ROUTINE));
         var machine = looks.begin("host", () -> host.look(now, status));
         var raftOpen = looks.begin("raft port", () -> raftAtStart.filter(PeerLook::isOpen).isPresent());
         var own = looks.begin("agent", () -> agent.look(now, status, local, pausedFor, journal.get()));
@@ -274,7 +276,7 @@ public final class MemberDoctor implements AutoCloseable {
                 .map(found -> new DiskFacts(found.volumes(), found.oldestSegment(), unwritable, found.syncMillis(),
                         found.absent(), found.emptyLinks(), found.walLink(),
                         room.flatMap(look -> look.await(FOR_ROOM, late)).flatMap(known -> known),
-                        found.unknownMagic())),
+                        found.unknownMagic(), unreadable.await(PATIENCE, late).orElse(List.of()))),
                 machine.await(PATIENCE, unknown),
                 now.raft().flatMap(raft -> group.map(
                         g -> PeerLook.of(raft, g, raftOpen.await(PATIENCE, unknown).orElse(false)))),

@@ -1,24 +1,100 @@
-# Alerts for Prometheus. Rules that use only patroni_* metrics also work for Patroni. Severities: critical should page,
-# warning can wait for working hours, and info needs no action. How to scrape the agents: docs/monitoring.md.
+# Alerts for Prometheus. Those named Postgres* also work for Patroni. Severities: critical should page, warning can wait
+# for working hours, and info needs no action. How to scrape the agents: docs/monitoring.md.
+# The alerts need the recording rules, which must come first and stay in the same group.
 groups:
   - name: matriarch
     rules:
+      # When each member last answered, with the identity that it had. A member is remembered while its target is
+      # down. A pod loses its target when it is deleted, so it is remembered for an hour or until it is replaced.
+      - record: matriarch:member_seen:timestamp
+        expr: |
+          topk by (job, namespace, instance, name) (1,
+            timestamp(group by (job, namespace, instance, name, pod, scope, cluster_id, system_id) (
+              matriarch_cluster_info
+              or on (job, namespace, instance, name) {__name__=~"(patroni|matriarch)_.+", scope!=""}
+            ))
+            or last_over_time(matriarch:member_seen:timestamp[1d]) and on (job, instance) up == 0
+            or (last_over_time(matriarch:member_seen:timestamp{pod!=""}[1h]) > time() - 3600
+              unless on (namespace, pod) patroni_primary)
+          )
+      # The databases that have had a standby cluster. A clone has the system_id of its source too, but is no site.
+      - record: matriarch:database_with_sites
+        expr: |
+          group by (scope, system_id) (
+            matriarch_cluster_info{system_id!=""} and on (job, namespace, instance, name) patroni_standby_leader == 1
+            or last_over_time(matriarch:database_with_sites[1d])
+              and on (scope, system_id) matriarch:member_seen:timestamp
+          )
+      # The scopes in which a server runs under an agent that reports no identity, as during an upgrade from 0.4.0.
+      - record: matriarch:scope_without_identity
+        expr: |
+          group by (scope) (
+            matriarch:member_seen:timestamp{cluster_id=""}
+            and on (job, namespace, instance, name) patroni_postgres_running == 1
+          )
+      # Value is 1 for each member. cluster_id names its cluster, and data_id is shared by the sites of a database.
+      # A scope without identity has neither, and counts as one cluster.
+      - record: matriarch:member
+        expr: |
+          group by (job, namespace, instance, name, scope) (
+            matriarch:member_seen:timestamp and on (scope) matriarch:scope_without_identity
+          )
+          or on (job, namespace, instance, name) group without (pod, system_id) (
+            label_join(matriarch:member_seen:timestamp and on (scope, system_id) matriarch:database_with_sites,
+              "data_id", "", "system_id")
+            or on (job, namespace, instance, name)
+            label_join(matriarch:member_seen:timestamp, "data_id", "", "cluster_id")
+          )
+      - record: matriarch:primary
+        expr: matriarch:member and on (job, namespace, instance, name) patroni_primary == 1
+      - record: matriarch:standby_leader
+        expr: matriarch:member and on (job, namespace, instance, name) patroni_standby_leader == 1
+
       - alert: PostgresNoPrimary
-        expr: max by (scope) (patroni_primary) + max by (scope) (patroni_standby_leader) == 0
+        expr: |
+          # A cluster has no leader. Members without an identity are no cluster of their own if others have one.
+          group by (scope, cluster_id) (
+            matriarch:member
+            unless on (scope, cluster_id) (matriarch:primary or matriarch:standby_leader)
+            unless (matriarch:member{cluster_id=""} and on (scope) matriarch:member{cluster_id!=""})
+          )
+          # Both sites are standby clusters, as after an interrupted swap.
+          or group by (scope, cluster_id) (
+            matriarch:member and on (job, namespace, instance, name) max_over_time(patroni_primary[1d]) == 1
+            and on (scope, data_id) count by (scope, data_id) (matriarch:standby_leader) > 1
+            unless on (scope, data_id) matriarch:primary
+          )
+          # Without identities, the standby leader may be another site's: the former primary does not follow it.
+          or group by (scope) (
+            matriarch:member{cluster_id=""}
+            and on (job, namespace, instance, name) max_over_time(patroni_primary[1d]) == 1
+            unless on (job, namespace, instance, name) (patroni_standby_leader == 1 or patroni_postgres_streaming == 1)
+            unless on (scope) (matriarch:primary or matriarch:member{cluster_id!=""})
+          )
+          # No agent has ever answered.
+          or group by (job) (up{job="matriarch"} == 0 unless on (job) (up == 1 or matriarch:member))
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: Cluster {{ $labels.scope }} has no primary, and writes fail
-          description: "For the cause and the fix, run: matriarch explain"
+          summary: Cluster {{ or $labels.scope "(unknown)" }} has no primary, and writes fail
+          description: >-
+            For the cause and the fix, run: matriarch explain
+            {{- with $labels.cluster_id }}. Members:
+            {{- range printf "matriarch:member{cluster_id=%q}" . | query | sortByLabel "instance" }}
+            {{ .Labels.instance }}{{ end }}{{ end }}
       - alert: PostgresTwoPrimaries
-        expr: sum by (scope) (patroni_primary) > 1
+        expr: count by (scope, data_id) (matriarch:primary) > 1
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} members of cluster {{ $labels.scope }} report that they are the primary (split brain)"
           description: "Find the holder of the leader lock with matriarch list, and stop PostgreSQL on the other primaries."
       - alert: PostgresNobodyCouldTakeOver
-        expr: max by (scope) (patroni_primary) == 1 unless on (scope) (patroni_replica == 1 unless patroni_failover_priority == 0)
+        expr: |
+          group by (scope, cluster_id) (matriarch:primary) unless on (scope, cluster_id) (
+            matriarch:member
+            and on (job, namespace, instance, name) (patroni_replica == 1 unless patroni_failover_priority == 0)
+          )
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -40,16 +116,24 @@ groups:
           description: "For the cause, run: matriarch explain {{ $labels.name }}. To reinitialize the replica: matriarch reinit {{ $labels.scope }} {{ $labels.name }}"
       - alert: PostgresReplicaLags
         # the WAL that a promotion would have to replay first
-        expr: >-
-          max by (scope) (patroni_xlog_location) - on (scope) group_right ()
-          (patroni_xlog_replayed_location and patroni_replica == 1) > 16e6
+        expr: |
+          max by (scope, data_id) (
+            patroni_xlog_location * on (job, namespace, instance, name) group_left (data_id) matriarch:member
+          ) - on (scope, data_id) group_right () (
+            (patroni_xlog_replayed_location and patroni_replica == 1)
+            * on (job, namespace, instance, name) group_left (data_id) matriarch:member
+          ) > 16e6
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: Replica {{ $labels.name }} of cluster {{ $labels.scope }} is {{ $value | humanize1024 }}B behind
           description: "maximum_lag_on_failover, 1 MB by default, may prevent its promotion, unless it is a synchronous standby that provably has every acknowledged commit. To check, run: matriarch explain"
       - alert: PostgresTimelineBehind
-        expr: patroni_postgres_timeline > 0 < on (scope) group_left () max by (scope) (patroni_postgres_timeline)
+        expr: |
+          (patroni_postgres_timeline > 0) * on (job, namespace, instance, name) group_left (data_id) matriarch:member
+          < on (scope, data_id) group_left () max by (scope, data_id) (
+            patroni_postgres_timeline * on (job, namespace, instance, name) group_left (data_id) matriarch:member
+          )
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -62,7 +146,13 @@ groups:
           summary: WAL replay on {{ $labels.name }} of cluster {{ $labels.scope }} has been paused for an hour
           description: "If the pause is no longer needed, run on that server: select pg_wal_replay_resume()"
       - alert: PostgresFailover
-        expr: max by (scope) (patroni_postgres_timeline) > max by (scope) (max_over_time(patroni_postgres_timeline[5m] offset 1m))
+        expr: |
+          max by (scope, data_id) (
+            patroni_postgres_timeline * on (job, namespace, instance, name) group_left (data_id) matriarch:member
+          ) > max by (scope, data_id) (
+            max_over_time(patroni_postgres_timeline[5m] offset 1m)
+            * on (job, namespace, instance, name) group_left (data_id) matriarch:member
+          )
         labels: {severity: info}
         annotations:
           summary: Cluster {{ $labels.scope }} has a new primary, on timeline {{ $value }}
@@ -127,7 +217,9 @@ groups:
           summary: The Raft peer of {{ $labels.name }} in cluster {{ $labels.scope }} has lost contact with the Raft leader
           description: "To see which peers are reachable, run: matriarch raft status"
       - alert: MatriarchRouterWithoutPrimary
-        expr: matriarch_router_servers{port="primary"} == 0 and on (scope) max by (scope) (patroni_primary) == 1
+        expr: |
+          matriarch_router_servers{port="primary"} == 0
+          and on (job, namespace, instance, name) (matriarch:member and on (scope, cluster_id) matriarch:primary)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -140,49 +232,81 @@ groups:
           summary: A certificate of {{ $labels.name }} in cluster {{ $labels.scope }} expires in {{ $value | humanizeDuration }}
           description: "To renew it, see docs/security.md"
       - alert: MatriarchFinding
-        expr: max by (scope, id) (matriarch_finding{severity="critical"}) == 1
+        expr: |
+          max by (scope, cluster_id, id) (
+            matriarch_finding{severity="critical"}
+            * on (job, namespace, instance, name) group_left (cluster_id) matriarch:member
+          ) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: The doctor has found {{ $labels.id }} in cluster {{ $labels.scope }}
           description: "For the details and the fix, run: matriarch doctor"
       - alert: MatriarchNoBackup
-        expr: max by (scope) (matriarch_backups) == 0
+        expr: |
+          max by (scope, cluster_id) (
+            matriarch_backups
+            * on (job, namespace, instance, name) group_left (cluster_id) matriarch:member
+          ) == 0
         for: 6h
         labels: {severity: warning}
         annotations:
           summary: Cluster {{ $labels.scope }} has had no backup for six hours
           description: "To see whether one is under way, or why not, run: matriarch backup list"
       - alert: MatriarchBackupProblem
-        expr: max by (scope, id) (matriarch_finding{id=~"backup-(repository|missing|gap)",severity="warning"}) == 1
+        expr: |
+          max by (scope, cluster_id, id) (
+            matriarch_finding{id=~"backup-(repository|missing|gap)",severity="warning"}
+            * on (job, namespace, instance, name) group_left (cluster_id) matriarch:member
+          ) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The doctor has found {{ $labels.id }} in cluster {{ $labels.scope }}
           description: >-
+            {{ $members := printf "matriarch:member{scope=%q,cluster_id=%q}" $labels.scope $labels.cluster_id -}}
+            {{ $own := print "on (job, namespace, instance, name) " $members -}}
             Earliest time that a restore can reach:
-            {{ with printf "max(matriarch_restore_from_timestamp_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeTimestamp }}{{ else }}none{{ end }}.
-            Latest: {{ with printf "max(matriarch_restore_to_timestamp_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeTimestamp }}{{ else }}none{{ end }}.
+            {{ with printf "max(matriarch_restore_from_timestamp_seconds and %s)" $own | query -}}
+            {{ . | first | value | humanizeTimestamp }}{{ else }}none{{ end }}.
+            Latest: {{ with printf "max(matriarch_restore_to_timestamp_seconds and %s)" $own | query -}}
+            {{ . | first | value | humanizeTimestamp }}{{ else }}none{{ end }}.
             For the details and the fix, run: matriarch doctor
       - alert: MatriarchRestoreUnproven
-        expr: max by (scope) (matriarch_finding{id="restore-test"}) == 1
+        expr: |
+          max by (scope, cluster_id) (
+            matriarch_finding{id="restore-test"}
+            * on (job, namespace, instance, name) group_left (cluster_id) matriarch:member
+          ) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The restore test of cluster {{ $labels.scope }} has failed or is overdue
           description: >-
-            Last passed: {{ with printf "max(matriarch_restore_proof_timestamp_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeTimestamp }}{{ else }}never{{ end }}.
-            Duration: {{ with printf "max(matriarch_restore_proof_duration_seconds{scope=%q})" $labels.scope | query }}{{ . | first | value | humanizeDuration }}{{ else }}unknown{{ end }}.
+            {{ $members := printf "matriarch:member{scope=%q,cluster_id=%q}" $labels.scope $labels.cluster_id -}}
+            {{ $own := print "on (job, namespace, instance, name) " $members -}}
+            Last passed: {{ with printf "max(matriarch_restore_proof_timestamp_seconds and %s)" $own | query -}}
+            {{ . | first | value | humanizeTimestamp }}{{ else }}never{{ end }}.
+            Duration: {{ with printf "max(matriarch_restore_proof_duration_seconds and %s)" $own | query -}}
+            {{ . | first | value | humanizeDuration }}{{ else }}unknown{{ end }}.
             To repeat it, run: matriarch backup test
       - alert: MatriarchRestoreOpen
-        expr: max by (scope) (matriarch_finding{id="restore-open"}) == 1
+        expr: |
+          max by (scope, cluster_id) (
+            matriarch_finding{id="restore-open"}
+            * on (job, namespace, instance, name) group_left (cluster_id) matriarch:member
+          ) == 1
         for: 1d
         labels: {severity: warning}
         annotations:
           summary: A restore of cluster {{ $labels.scope }} has been open for a day, and its data takes disk space
           description: "For the next step, run: matriarch restore show"
       - alert: MatriarchUpgradeOpen
-        expr: max by (scope) (matriarch_upgrade_open) == 1
+        expr: |
+          max by (scope, cluster_id) (
+            matriarch_upgrade_open
+            * on (job, namespace, instance, name) group_left (cluster_id) matriarch:member
+          ) == 1
         for: 1d
         labels: {severity: warning}
         annotations:

@@ -262,7 +262,8 @@ class SurfaceIT {
         JsonNode dashboard = new ObjectMapper().readTree(Path.of("packaging/monitoring/dashboard.json").toFile());
         try (PrometheusServer prometheus = new PrometheusServer(cluster, Path.of("packaging/monitoring/alerts.yml"), dir)) {
             for (JsonNode expression : dashboard.findValues("expr")) {
-                String asked = expression.textValue().replace("$scope", "demo").replace("$__rate_interval", "20s");
+                String asked = expression.textValue().replace("$scope", "demo").replace("$cluster_id", ".+")
+                        .replace("$__rate_interval", "20s");
                 await(asked, () -> prometheus.query(asked).size() > 0);
             }
             await("each alert is looked at", () -> prometheus.rules().size() > 0 && prometheus.rules().findValuesAsText("health").stream().allMatch("ok"::equals));

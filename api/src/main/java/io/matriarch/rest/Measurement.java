@@ -99,7 +99,14 @@ public record Measurement(Metric metric, Map<String, String> labels, double valu
          * A lower bound if WAL is missing. Several members can count the same [lost commits](failures.md#lost-commits).
          */
         LOST_TRANSACTIONS("matriarch_lost_transactions", "gauge",
-                "Transactions committed on a former primary that this member gave up in the last 7 days.");
+                "Transactions committed on a former primary that this member gave up in the last 7 days."),
+        /**
+         * See [clusters with the same scope](monitoring.md#clusters-with-the-same-scope). A label is empty while it is
+         * unknown. Labels: {@code cluster_id}, {@code system_id}.
+         */
+        @Internal
+        CLUSTER_INFO("matriarch_cluster_info", "gauge",
+                "Value is 1 for the identity of this member's cluster and the system identifier of its data.");
 
         private final String text;
         private final String type;

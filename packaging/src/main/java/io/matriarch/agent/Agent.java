@@ -132,7 +132,8 @@ final class Agent {
         memberTls = MemberTls.of(config.ctl());
         store = StoreAccess.open(config, twin);
         store.openToEtcdClients(config);
-        dcs = new StoreDcs(store.replicated(), ClusterKeys.of(config.namespace(), config.scope()));
+        ClusterKeys keys = ClusterKeys.of(config.namespace(), config.scope());
+        dcs = new StoreDcs(store.replicated(), keys);
         routing = new Routing(memberTls, dcs::identity);
         board = new StatusBoard(keeper::hold);
         Supplier<MemberIdentity> identity = () -> new MemberIdentity(config.scope(), config.name(),
@@ -188,6 +189,7 @@ final class Agent {
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures.andThen(own -> Stream.of(own, routing.measurements(), assessment(),
+                        ClusterInfo.of(store.replicated().identity(), keys, board.systemIdentifier()),
                         host.measurements(Instant.now())).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
                 doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules), doctor::logIn,
                 Optional.of(new MemberReadiness(new ReadinessMeans(store, routing, readinessCalls))));

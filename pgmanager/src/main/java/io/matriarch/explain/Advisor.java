@@ -63,7 +63,7 @@ final class Advisor {
         if (undecided || recovers) {
             steps.add(WAIT);
         }
-        faults.forEach(this::repair);
+        faults.stream().filter(fault -> !isStarvation(fault)).forEach(this::repair);
         switch (situation) {
             case PRIMARY, STANDBY_LEADER, PRIMARY_IMPAIRED, PRIMARY_UNCHECKED -> provideSuccessor();
             case HOLDER_NOT_READY, PRIMARY_SILENT -> {
@@ -94,6 +94,12 @@ final class Advisor {
         if (seen.view().isPaused() && !migrating) {
             steps.add(Advice.of(Kind.RESUME, "matriarch resume"));
         }
+        faults.stream().filter(Advisor::isStarvation).forEach(this::repair);
+    }
+
+    /** Less load neither starts a node nor elects a leader, so that advice comes last. */
+    private static boolean isStarvation(Fault fault) {
+        return fault.finding().filter(found -> found.check() == Check.CPU_STARVED).isPresent();
     }
 
     private Advice start(MemberName name) {
@@ -196,7 +202,7 @@ final class Advisor {
                 && (hasFinding(Check.PASSWORD_REJECTED) || seen.primary().filter(primary -> seen.has(Check.HBA_MESH, primary)).isPresent());
         rejected |= seen.isLockedOut(name);
         if (!rejected && faults.stream().noneMatch(fault -> fault.member().equals(Optional.of(name))
-                && fault.finding().filter(found -> found.check() == Check.CPU_STARVED).isEmpty()
+                && !isStarvation(fault)
                 && (fault.kind() == Fault.Kind.FINDING || fault.kind() == Fault.Kind.BROKEN_LINK))) {
             boolean transitional = seen.status(name).filter(status -> status.problem().isEmpty()
                     && status.is(PostgresState.STARTING, PostgresState.RESTARTING, PostgresState.STOPPING)).isPresent();

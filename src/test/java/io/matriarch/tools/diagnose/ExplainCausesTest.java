@@ -1,8 +1,11 @@
 package io.matriarch.tools.diagnose;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.tools.FakeWorld;
 import io.matriarch.tools.cli.MemberApi;
 import java.io.IOException;
@@ -128,5 +131,17 @@ class ExplainCausesTest {
         world.replies.put("a", new MemberApi.Reply(200, """
                 {"state": "running", "role": "primary", "matriarch": {"suspended": true}}"""));
         assertPrints("explain", List.of("is suspended", "journalctl"), "matriarch raft status");
+    }
+
+    @Test
+    void theLoadIsTheLastAdviceIfTheMajorityIsLost() throws IOException {
+        world.majority = false;
+        world.replies.put("a", new MemberApi.Reply(503, ""));
+        world.replies.put("c", new MemberApi.Reply(503, ""));
+        facts("b", "\"host\": {\"starved\": true, \"lease\": 5000, \"usual_lease\": 2500}");
+        world.run("", "explain", "--format", "json");
+        JsonNode advice = new ObjectMapper().readTree(world.out()).path("advice");
+        assertEquals("systemctl start matriarch", advice.path(0).path("command").asText(), advice.toString());
+        assertTrue(advice.path(advice.size() - 1).toString().contains("Reduce the load"), advice.toString());
     }
 }

@@ -251,6 +251,17 @@ class MatriarchCommandTest {
     }
 
     @Test
+    void theQuestionOfFailoverSaysWhenCommitsAreLost() {
+        assertEquals(1, world.run("n\n", "failover", "--candidate", "c"));
+        assertTrue(world.out().contains("If a is down or cannot hand over, commits that c has not received are lost.\n"
+                + "Are you sure you want to failover cluster batman, demoting current leader a? [y/N]: "), world.out());
+        world.leader = Optional.empty();
+        assertEquals(1, world.run("n\n", "failover", "--candidate", "c"));
+        assertTrue(world.out().contains("No member leads, so commits that c has not received are lost.\n"
+                + "Are you sure you want to failover cluster batman? [y/N]: "), world.out());
+    }
+
+    @Test
     void failoverToAnAsynchronousMemberIsAskedTwice() {
         world.config.put("synchronous_mode", true);
         world.sync = Optional.of(new SyncState(Optional.of(new MemberName("a")), 0, Set.of(new MemberName("b")),

@@ -114,9 +114,19 @@ final class LeaderChange {
         if (ClusterMode.of(view).synchronous() && to.filter(name -> isAsynchronous(view, name)).isPresent()) {
             confirm("Are you sure you want to failover to the asynchronous node " + to.get() + "?", "failover");
         }
-        confirm("Are you sure you want to failover cluster " + session.cluster()
+        confirm(possibleLoss(view, to) + "Are you sure you want to failover cluster " + session.cluster()
                 + holder(view).map(l -> ", demoting current leader " + l).orElse("") + "?", "failover");
         request(view, request);
+    }
+
+    /** Returns a line for the question. A standby cluster has no commits of its own. */
+    private static String possibleLoss(ClusterView view, Optional<String> candidate) {
+        if (ClusterMode.of(view).standby()) {
+            return "";
+        }
+        String when = holder(view).map(leader -> "If " + leader + " is down or cannot hand over,")
+                .orElse("No member leads, so");
+        return when + " commits that " + candidate.orElse("the new primary") + " has not received are lost.\n";
     }
 
     /** What {@link #failover} would come to, without a question. */

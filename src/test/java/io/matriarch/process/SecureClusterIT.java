@@ -77,7 +77,7 @@ class SecureClusterIT {
                 .change("raft.self_addr", site.host() + ":" + site.raftPort()).change("raft.partner_addrs", partners)
                 .change("etcd_adapter.listen", doors.get(i)).change("bootstrap.dcs.synchronous_mode", "quorum")
                 .change("postgresql.data_dir", site.dataDir()).add("postgresql.parameters.unix_socket_directories", "")
-                .write(site.configFile());
+                .add("console", Map.of("actions", true)).write(site.configFile());
     }
 
     private String sql(String member, String statement) throws Exception {
@@ -149,6 +149,7 @@ class SecureClusterIT {
             strangersWithCertificatesGetNowhere(before, made);
             commandsAndAgentsReadWithCredentials();
             pmmNeedsOnlyTheCa();
+            theConsoleActsWithTheCertificateOfTheManual(made);
             switchOver();
             String after = await(list -> isWhole(list) && !leader(list).equals(before));
             // the votes of a failover are asked for over the REST APIs, which want a certificate for that
@@ -159,6 +160,21 @@ class SecureClusterIT {
         } finally {
             cluster.close();
         }
+    }
+
+    /** Runs the manual's commands, and sends the console's request with the file that a browser would import. */
+    private void theConsoleActsWithTheCertificateOfTheManual(Path made) throws Exception {
+        String steps = new ManualPage("console.md").block("pkcs12").replace("matriarch-cluster", written.toString())
+                .replace("sudo ", "").replace("-export", "-export -passout pass:secret");
+        String issued = TestCertificates.run("sh", "-ec", "cd \"$0\"; PATH=\"$1/bin:$PATH\"\n" + steps, made.toString(),
+                System.getProperty("matriarch.home"));
+        String url = cluster.agent(0).site().restUrl().replace("http:", "https:") + "/console/plan";
+        List<String> request = new ArrayList<>(List.of("--config", made.resolve("curlrc").toString(), url,
+                "-H", "Content-Type: application/json", "-d", "{\"action\": \"pause\"}"));
+        assertEquals("client certificate required", curl(request.toArray(String[]::new)));
+        request.addAll(List.of("--cert-type", "P12", "--cert", made.resolve("alice.p12") + ":secret"));
+        String plan = curl(request.toArray(String[]::new));
+        assertTrue(plan.contains("matriarch pause demo"), issued + plan);
     }
 
     /** Requests the URL that the manual gives to PMM, from a node that does not listen on 127.0.0.1. */

@@ -40,4 +40,17 @@ class LoginChecksTest {
         refuse("b", "42501");
         assertEquals("", patient.commands());
     }
+
+    @Test
+    void removedSharedMemoryNeedsARestartOfTheServerThatRefuses() {
+        refuse("b", "58P01");
+        patient.assertSays("only a restart helps");
+        assertEquals("matriarch restart main a", patient.commands());
+    }
+
+    @Test
+    void aServerWithoutAFreeConnectionNeedsNoPrivilege() {
+        refuse("b", "53300");
+        patient.assertSays("on the server that refuses");
+    }
 }

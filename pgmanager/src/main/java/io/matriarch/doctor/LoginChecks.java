@@ -15,6 +15,10 @@ final class LoginChecks {
     /** PostgreSQL's SQLSTATE for a missing rule, and for a role that may not log in. */
     static final String NOT_AUTHORIZED = "28000";
     private static final String STARTING_OR_STOPPING = "57P";
+    /** The SQLSTATE for a missing file. Without credentials a client gets only this, and not the error's text. */
+    private static final String UNDEFINED_FILE = "58P01";
+    /** Begins the SQLSTATEs for a server's resources, state and system. */
+    private static final String FAULT_OF_SERVER = "5";
 
     private record Refusal(MemberName from, MemberName by, String user, String message, String sqlState) {
 
@@ -91,6 +95,14 @@ final class LoginChecks {
     }
 
     private static Remedy cure(ClusterFacts cluster, Refusal refusal) {
+        if (refusal.sqlState().equals(UNDEFINED_FILE)) {
+            return Remedy.run("If " + refusal.by() + " misses a library, install it. If it misses a shared memory"
+                    + " segment, which systemd's RemoveIPC deletes, only a restart helps",
+                    "matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(refusal.by()));
+        }
+        if (refusal.sqlState().startsWith(FAULT_OF_SERVER)) {
+            return Remedy.of("Correct what that error names, on the server that refuses");
+        }
         if (!refusal.mayBeByRule()) {
             return Remedy.of("Correct what that error names: the role's privileges, or the connection settings in"
                     + " postgresql.authentication");

@@ -32,7 +32,7 @@ final class ServerChecks {
             if (server.running() && !server.silence().isEmpty() && server.failure(Failure.LOGIN).isEmpty()) {
                 found.add(Check.POSTMASTER_SILENT, Severity.CRITICAL, name, "PostgreSQL is running, but accepts no new sessions: " + server.silence() + ".",
                         Remedy.run("Correct what that error names, or wait for a start or stop to end. If the server"
-                                + " hangs",
+                                + " hangs, or its shared memory has been removed, only a restart helps",
                                 "matriarch restart " + Words.shell(cluster.cluster()) + " " + Words.shell(name)));
             }
         });

@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LogGap;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.loop.EventJournal;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,5 +81,20 @@ class HostEventsTest {
         new HostEvents(journal, A).killed(new GuardKill(LED.plusMillis(millis), 5, 90_000));
         String text = journal.events().get(2).text();
         assertEquals(reached, text.contains("suspension reached its limit of 15 s"), text);
+    }
+
+    @Test
+    void aLongGapInTheRaftLogIsAnEventThatTheNextAgentCanRead() throws IOException {
+        assertEquals(Optional.empty(), RaftLogTime.lastWrite(directory.resolve("missing")));
+        Path segment = Files.createFile(Files.createDirectories(directory.resolve("group/current"))
+                .resolve("log_inprogress_1"));
+        Files.setLastModifiedTime(segment, FileTime.from(LED));
+        EventJournal journal = startAgent(0, 100);
+        Instant written = RaftLogTime.lastWrite(directory).orElseThrow();
+        for (int second : List.of(-60, 9, 660)) {
+            new HostEvents(journal, A).resumed(written, LED.plusSeconds(second));
+        }
+        assertEquals(List.of(Optional.of(new LogGap(LED, LED.plusSeconds(660)))),
+                startAgent(700, 800).events().stream().map(LogGap::in).toList());
     }
 }

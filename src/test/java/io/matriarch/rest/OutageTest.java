@@ -1,6 +1,7 @@
 package io.matriarch.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.JournalEvent;
@@ -10,6 +11,8 @@ import io.matriarch.explain.LeaderChanges;
 import io.matriarch.explain.Messages;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -99,5 +102,46 @@ class OutageTest {
     private static JournalEvent promotion(String site) {
         return new JournalEvent(Instant.ofEpochMilli(39_000), new MemberName("a"), "PROMOTE", "",
                 Map.of("final_wal_of_site", site));
+    }
+
+    /** All nodes are off from second 1,000 to 1,660, and b leads 11 s later. */
+    private static LeaderChange afterPowerFailure(Map<String, Object> leading, JournalEvent... more) {
+        MemberName a = new MemberName("a");
+        List<JournalEvent> events = new ArrayList<>(List.of(new JournalEvent(Instant.EPOCH, a, "LEADING", "", leading),
+                event(1_660_000, "a", "STARTED_AFTER_REBOOT"), event(1_662_000, "b", "START_REPLICA"),
+                event(1_670_000, "b", "ACQUIRE"), event(1_671_000, "b", "LEADING")));
+        events.addAll(List.of(more));
+        events.sort(Comparator.comparing(JournalEvent::at));
+        return LeaderChanges.in(events).get(0);
+    }
+
+    private static JournalEvent gap(String member, int second, int seconds) {
+        return new JournalEvent(Instant.ofEpochSecond(second), new MemberName(member), "STARTED_AFTER_GAP", "",
+                Map.of("gap_seconds", seconds));
+    }
+
+    @Test
+    void theTimeInWhichAllNodesWereOffIsTimeWithoutWrites() {
+        LeaderChange change = afterPowerFailure(Map.of("guarded", true), gap("a", 1_660, 660));
+        assertEquals(Duration.ofSeconds(671), change.length());
+        assertFalse(change.lowerBound());
+        assertEquals(LeaderChange.Cause.REBOOT, change.cause());
+    }
+
+    @Test
+    void theGapOfAReplicaSaysNothingAboutWrites() {
+        LeaderChange change = afterPowerFailure(Map.of("guarded", true), gap("b", 1_660, 660));
+        assertEquals(Duration.ofSeconds(11), change.length());
+        assertTrue(change.lowerBound());
+    }
+
+    @Test
+    void aPrimaryThatMayHaveRunWithoutItsRaftPeerGivesOnlyALowerBound() {
+        JournalEvent gap = gap("a", 1_660, 660);
+        JournalEvent pause = new JournalEvent(Instant.ofEpochSecond(500), new MemberName("a"), "PAUSED_LEADING", "",
+                Map.of("paused", true));
+        assertTrue(afterPowerFailure(Map.of(), gap).lowerBound(), "without a guard");
+        assertTrue(afterPowerFailure(Map.of("guarded", true), gap, pause).lowerBound(), "in a pause");
+        assertTrue(afterPowerFailure(Map.of("guarded", true), gap, event(1_002_000, "a", "FAILSAFE")).lowerBound());
     }
 }

@@ -27,6 +27,11 @@ public final class EventNames {
      * boot time.
      */
     public static final String STARTED_AFTER_REBOOT = "STARTED_AFTER_REBOOT";
+    /**
+     * An agent with a Raft peer started 10 s or more after the last write to its Raft log. The fact {@code gap_seconds}
+     * has that time.
+     */
+    public static final String STARTED_AFTER_GAP = "STARTED_AFTER_GAP";
     /** A [callback or hook](diagnosis.md#failed-callbacks-and-hooks) failed. Facts: {@code hook}, {@code error}. */
     public static final String HOOK_FAILED = "HOOK_FAILED";
     /** A callback or hook that had failed has succeeded. Fact: {@code hook}. */

@@ -130,6 +130,8 @@ final class Agent {
                 .ifPresent(stalls -> keeper.fit().remember(stalls.read(), stalls::write));
         former.ifPresent(standIn -> standIn.prolong(ticker, () -> keeper.hold().validUntil()));
         memberTls = MemberTls.of(config.ctl());
+        Optional<Instant> lastWrite = config.raft().filter(raft -> raft.selfAddr().isPresent())
+                .flatMap(raft -> RaftLogTime.lastWrite(raft.dataDir()));
         store = StoreAccess.open(config, twin);
         store.openToEtcdClients(config);
         ClusterKeys keys = ClusterKeys.of(config.namespace(), config.scope());
@@ -158,7 +160,9 @@ final class Agent {
         eventFile.ifPresent(kept -> kept.keep(events));
         SharedJournal.share(events, dcs, new MemberName(config.name()));
         HostEvents host = new HostEvents(events, new MemberName(config.name()));
-        host.started(Instant.now(), firstRenewal.uptime());
+        Instant started = Instant.now();
+        host.started(started, firstRenewal.uptime());
+        lastWrite.ifPresent(written -> host.resumed(written, started));
         postgres.onGuardKill(host::killed);
         DataEvents.sendTo(host::touchedData);
         if (postgres.server().filter(LocalPostgres::isLeftInPause).isPresent()) {

@@ -2,6 +2,7 @@ package io.matriarch.agent;
 
 import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LogGap;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Reboot;
 import io.matriarch.doctor.FailedHook;
@@ -28,6 +29,11 @@ final class HostEvents {
     /** Records a reboot since the last event. Must be called before this agent adds any other event. */
     void started(Instant now, Duration uptime) {
         Reboot.after(journal.events(), now, uptime).ifPresent(reboot -> journal.add(reboot.event(me)));
+    }
+
+    /** Records for how long the Raft log was not written before this start. Must follow {@link #started}. */
+    void resumed(Instant lastWrite, Instant started) {
+        new LogGap(lastWrite, started).event(me).ifPresent(journal::add);
     }
 
     List<Measurement> measurements(Instant now) {

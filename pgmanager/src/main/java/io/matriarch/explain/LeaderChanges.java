@@ -2,6 +2,7 @@ package io.matriarch.explain;
 
 import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.JournalEvent;
+import io.matriarch.cluster.LogGap;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Reboot;
 import io.matriarch.config.Internal;
@@ -37,6 +38,8 @@ public final class LeaderChanges {
     private static final Duration BEFORE = Duration.ofSeconds(5);
     /** The time that a member may need from its start to the first event of an outage. */
     private static final Duration STARTUP = Duration.ofMinutes(1);
+    /** An event this soon after the last write to the Raft log does not show that the agent outlived its peer. */
+    private static final Duration SAME_MOMENT = Duration.ofSeconds(1);
 
     private LeaderChanges() {
     }
@@ -69,18 +72,48 @@ public final class LeaderChanges {
         if (from.isEmpty() || (isSameLeader && (began.isEmpty() || keptRunning(between, from.get())))) {
             return Optional.empty(); // the first leader, or an agent that was restarted while PostgreSQL kept running
         }
-        Instant start = began.or(() -> firstSign(between, from)).orElse(leads.at());
+        Instant noticed = began.or(() -> firstSign(between, from)).orElse(leads.at());
+        boolean isUnwitnessed = demoted.isEmpty() && (ofSite || began.isEmpty()
+                || !isStartRecorded(recent(between, noticed), from.get(), noticed)
+                || mayHaveBegunEarlier(between, from.get(), noticed));
+        Optional<Instant> wentOff = last.filter(led -> isUnwitnessed && !ofSite).flatMap(led -> wentOff(events, led))
+                .filter(noticed::isAfter);
+        Instant start = wentOff.orElse(noticed);
         List<JournalEvent> window = events.stream().filter(event -> event.at().isAfter(after) && !event.at().isAfter(leads.at().plus(AFTERWARDS))
                 && (StoreRecoveries.isRecovery(event) ? StoreRecoveries.isRecoveryAfter(event, after)
                 : !event.at().isBefore(isRequest(event) ? start.minus(BEFORE) : start))).toList();
-        List<JournalEvent> recent = between.stream().filter(event -> event.at().isAfter(start.minus(STARTUP))).toList();
+        List<JournalEvent> recent = recent(between, start);
         List<JournalEvent> later = Stream.concat(recent.stream(), events.stream().filter(event -> event.at().isAfter(leads.at())))
                 .filter(event -> event.member().equals(from.get())).takeWhile(event -> !event.at().isAfter(leads.at())
                         || (!from.get().equals(leads.member()) && !is(event, LEADS) && !is(event, Rule.FOLLOW, Rule.START_REPLICA))).toList();
-        boolean isLowerBound = demoted.isEmpty() && (ofSite || began.isEmpty()
-                || !isStartRecorded(recent, from.get(), start) || mayHaveBegunEarlier(between, from.get(), start));
+        boolean isLowerBound = isUnwitnessed && wentOff.isEmpty();
         return Optional.of(new LeaderChange(from, leads.member(), drained(between, from, start).orElse(start), leads.at(), window,
                 isLowerBound, later, ofSite));
+    }
+
+    private static List<JournalEvent> recent(List<JournalEvent> between, Instant start) {
+        return between.stream().filter(event -> event.at().isAfter(start.minus(STARTUP))).toList();
+    }
+
+    /**
+     * Returns when the agent of a leader went off, as it found at its next start. Empty if PostgreSQL may have
+     * accepted writes after that: without a guard, in a pause, or in failsafe mode, which leaves later events.
+     */
+    private static Optional<Instant> wentOff(List<JournalEvent> events, JournalEvent led) {
+        List<JournalEvent> own = events.stream()
+                .filter(event -> event.member().equals(led.member()) && !event.at().isBefore(led.at())).toList();
+        Optional<LogGap> gap = own.stream().flatMap(event -> LogGap.in(event).stream()).findFirst();
+        if (gap.isEmpty() || !led.facts().containsKey("guarded")) {
+            return Optional.empty();
+        }
+        List<JournalEvent> before = own.stream().filter(event -> event.at().isBefore(gap.get().ended())).toList();
+        Instant off = gap.get().began();
+        boolean ranOn = before.stream().anyMatch(event -> event.at().isAfter(off.plus(SAME_MOMENT)));
+        boolean wasPaused = before.stream().anyMatch(event -> event.facts().containsKey("paused"));
+        if (ranOn || wasPaused) {
+            return Optional.empty();
+        }
+        return Optional.of(off.isBefore(led.at()) ? led.at() : off);
     }
 
     /** Checks whether an event promotes a member that has all WAL of the site {@code own} or {@code other}. */

@@ -25,6 +25,10 @@ export function duration(seconds) {
   return `${Math.floor(whole / 86400)} days`;
 }
 
+/** A lower bound can be far below the length, for example if all nodes were off. */
+export const outageLength = outage =>
+  outage.lower_bound ? `an unknown time (at least ${duration(outage.seconds)})` : duration(outage.seconds);
+
 export const age = moment => duration(Math.max(0, Math.floor((clock.now() - Date.parse(moment)) / 1000)));
 
 /** The date and the time of day in the chosen zone. */

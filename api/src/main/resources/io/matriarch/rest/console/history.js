@@ -1,6 +1,6 @@
 // The strip of who was primary when, its write gaps, and the explanation of one gap.
 import {html, svg, nothing} from './lit-html.js';
-import {clock, colour, dateAndTime, duration, redraw, request, sentence, time} from './format.js';
+import {clock, colour, dateAndTime, outageLength, redraw, request, sentence, time} from './format.js';
 
 const RANGES = [['5 min', 300e3], ['1 h', 3600e3], ['24 h', 86400e3]];
 
@@ -24,7 +24,8 @@ export async function explain(outage) {
 export const outageDialog = () => html`
   <dialog id="outage" aria-labelledby="outage-title">${opened ? html`<div class="stack">
     <h2 id="outage-title">${title(opened.outage)}</h2>
-    <p>${time(opened.outage.began)}: ${sentence(opened.outage.cause)}. Writes stopped for ${opened.outage.lower_bound ? 'at least ' : ''}${duration(opened.outage.seconds)}. ${opened.outage.loss}</p>
+    <p>${time(opened.outage.began)}: ${sentence(opened.outage.cause)}.
+      Writes stopped for ${outageLength(opened.outage)}. ${opened.outage.loss}</p>
     ${opened.text ? html`<pre>${opened.text}</pre>` : nothing}
     <div class="buttons"><button @click=${event => event.target.closest('dialog').close()}>Close</button></div></div>` : nothing}
   </dialog>`;
@@ -56,6 +57,6 @@ export function history(state, now) {
       ${outages.length ? html`<ul class="rows outages">${outages.map(outage => html`
         <li>${time(outage.began)}<button class="link" @click=${() => explain(outage)}>${title(outage)}</button>
           <svg aria-hidden="true"><rect class="gap" rx="2" height="100%" width="${outage.seconds / longest * 100}%"/></svg>
-          <span>${outage.lower_bound ? 'at least ' : ''}${duration(outage.seconds)} without writes</span></li>`)}</ul>` : nothing}
+          <span>${outageLength(outage)} without writes</span></li>`)}</ul>` : nothing}
     </section>`;
 }

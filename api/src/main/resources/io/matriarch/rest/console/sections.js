@@ -1,6 +1,6 @@
 // The sections of the page that are text: each turns a part of the state into a template.
 import {html, nothing} from './lit-html.js';
-import {age, command, duration, sentence, time} from './format.js';
+import {age, command, outageLength, sentence, time} from './format.js';
 
 const ICONS = {fine: 'M7 12.5l3.5 3.5L17 9', degraded: 'M12 6.5v7m0 3.9v.1', down: 'M8 8l8 8m0-8l-8 8', stale: 'M7 12h10'};
 const SEVERITIES = {critical: 'down', warning: 'degraded'};
@@ -47,7 +47,7 @@ export const leadership = ({leader, next, outages: [last]}) => !leader ? nothing
     <section class="card">
       <h2>Current leader</h2>
       <p class="figure">${leader.name} ${leader.since ? html`<small>since ${time(leader.since)}</small>` : nothing}</p>
-      <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${last.lower_bound ? 'at least ' : ''}${duration(last.seconds)}.
+      <p>${leader.why ? html`Because ${sentence(leader.why)}. Writes stopped for ${outageLength(last)}.
         <button class="link" @click=${async () => (await import('./history.js')).explain(last)}>What happened</button>` : 'The event journal records no earlier leader.'}</p>
     </section>
     <section class="card">

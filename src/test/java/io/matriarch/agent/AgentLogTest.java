@@ -201,6 +201,16 @@ class AgentLogTest {
     }
 
     @Test
+    void aRotationVisitsOnlyTheFilesThatExist() throws Exception {
+        AgentLog.apply(config("{format: '%(message)s', dir: " + directory + ", file_num: 2000000000, file_size: 1}"),
+                context);
+        List.of("one", "two", "three").forEach(log::info);
+        assertEquals(0, AgentLog.end(0, context));
+        assertEquals(List.of("three"), Files.readAllLines(directory.resolve("patroni.log")));
+        assertEquals(List.of("one"), Files.readAllLines(directory.resolve("patroni.log.2")));
+    }
+
+    @Test
     void reloadTakesTheNewSettingsAndKeepsTheOldOnesWhenTheyCannotBe() throws Exception {
         AgentLog.apply(config("{level: warning, loggers: {patroni.ha: debug}, format: 'a %(message)s', dir: " + directory + "}"), context);
         log.debug("one");

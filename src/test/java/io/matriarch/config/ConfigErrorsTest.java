@@ -37,8 +37,8 @@ class ConfigErrorsTest {
         lease too short       | data_dir: /data/raft   | leader_lease: 0.5 | m.yml:15: raft.leader_lease: '0.5' is not valid; allowed: at least 1s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
         unknown unit          | data_dir: /data/raft   | leader_lease: 2parsec | m.yml:15: raft.leader_lease: '2parsec' is not valid; allowed: at least 1s, as a number of seconds or with a unit, for example 2.5, 2.5s or 2500ms
         word for a choice     | name: node1            | 'name: node1\nguard: maybe' | m.yml:3: guard: 'maybe' is not valid; allowed: one of auto, off
-        text for a number     | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: soon' | m.yml:8: postgresql.pg_ctl_timeout: 'soon' is not valid; allowed: a whole number from 0 to 2147483647
-        negative number       | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: -1' | m.yml:8: postgresql.pg_ctl_timeout: '-1' is not valid; allowed: a whole number from 0 to 2147483647
+        text for a number     | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: soon' | m.yml:8: postgresql.pg_ctl_timeout: 'soon' is not valid; allowed: a whole number from 0 up
+        negative number       | data_dir: /data/pg     | 'data_dir: /d\n  pg_ctl_timeout: -1' | m.yml:8: postgresql.pg_ctl_timeout: '-1' is not valid; allowed: a whole number from 0 up
         word for a flag       | data_dir: /data/pg     | 'data_dir: /d\n  use_pg_rewind: sometimes' | m.yml:8: postgresql.use_pg_rewind: 'sometimes' is not valid; allowed: true or false (also on, off, yes, no)
         list for a mapping    | data_dir: /data/pg     | 'data_dir: /d\n  parameters: [a, b]' | m.yml:8: postgresql.parameters: '[a, b]' is not valid; allowed: a mapping (keys with single values)
         text for lines        | data_dir: /data/pg     | 'data_dir: /d\n  pg_hba: local all all trust' | m.yml:8: postgresql.pg_hba: 'local all all trust' is not valid; allowed: a list of strings, one per line

@@ -29,8 +29,8 @@ class LogReaderTest {
         format: '%(message)s 50%'         | log.format: '%(message)s 50%' is not valid; allowed: a string with fields such as %(asctime)s
         format: '%(message)d'             | log.format: '%(message)d' is not valid; allowed: a string with fields such as %(asctime)s
         format: '%(levelno).3d'           | log.format: '%(levelno).3d' is not valid; allowed: a string with fields such as %(asctime)s
-        max_queue_size: 0                 | log.max_queue_size: '0' is not valid; allowed: a whole number from 1 to 1000000
-        file_size: 25MB                   | log.file_size: '25MB' is not valid; allowed: a whole number from 1
+        max_queue_size: many              | log.max_queue_size: 'many' is not valid; allowed: a whole number
+        file_size: 25MB                   | log.file_size: '25MB' is not valid; allowed: a whole number
         mode: 640                         | log.mode: '640' is not valid; allowed: permissions of the file from 0 to 0777, with the leading 0
         mode: rw                          | log.mode: 'rw' is not valid; allowed: permissions of the file from 0 to 0777, with the leading 0
         static_fields: [a]                | log.static_fields: '[a]' is not valid; allowed: a mapping (keys with values)
@@ -41,6 +41,34 @@ class LogReaderTest {
         List<String> problems = Configs.problems(directory, Configs.SMALLEST + "log:\n  " + written + "\n", Map.of());
         assertEquals(1, problems.size(), problems.toString());
         assertTrue(problems.get(0).startsWith("m.yml:17: " + problem), problems.get(0));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+        file_num: 10080       | 10080
+        file_num: 99999999999 | 2147483647
+        file_num: -1          | 0
+        file_size: 0          | 0
+        file_size: -1         | 0
+        """)
+    void anyNumberOrSizeOfFilesIsAccepted(String written, int kept) throws Exception {
+        assertEquals(kept, log("{dir: /none, " + written + "}", Map.of()).file().orElseThrow().kept());
+    }
+
+    @Test
+    void anUnlimitedOrHugeQueueIsBoundedWithAWarning() throws Exception {
+        for (String size : List.of("0", "-1", "5000000000")) {
+            String section = "{max_queue_size: " + size + "}";
+            assertEquals(Optional.of(1_000_000), log(section, Map.of()).queue());
+            assertEquals(List.of("m.yml:16: log.max_queue_size: the queue holds at most 1000000 records"),
+                Configs.warnings(directory, Configs.SMALLEST + "log: " + section + "\n"));
+        }
+    }
+
+    @Test
+    void aLoggerMayHaveANumericLevelOrNone() throws Exception {
+        assertEquals(Map.of("a", "DEBUG", "b", "WARNING", "c", "CRITICAL"),
+            log("{loggers: {a: 10, b: 25, c: 100, d: NOTSET, e: 0}}", Map.of()).loggers());
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Reads {@code bootstrap.dcs}, the first dynamic configuration. Timings outside their range are only warned of, because
@@ -20,6 +21,8 @@ final class DynamicSettings {
         "max_connections", new long[] {1, 262_143}, "max_locks_per_transaction", new long[] {10, Integer.MAX_VALUE},
         "max_prepared_transactions", new long[] {0, 262_143}, "max_replication_slots", new long[] {0, 262_143},
         "max_wal_senders", new long[] {0, 262_143}, "max_worker_processes", new long[] {0, 262_143});
+    private static final Set<DynamicNumber> OFF_IF_NEGATIVE =
+        Set.of(DynamicNumber.MAX_TIMELINES_HISTORY, DynamicNumber.PRIMARY_RACE_BACKOFF);
 
     private final Section section;
 
@@ -41,8 +44,8 @@ final class DynamicSettings {
                 + loopWait + " + 2 * " + retryTimeout + " > " + ttl + "); the agent will shorten them");
         }
         for (DynamicNumber number : EnumSet.range(DynamicNumber.MAXIMUM_LAG_ON_FAILOVER, DynamicNumber.SYNCHRONOUS_NODE_COUNT)) {
-            section.number(number.key(), number.usual(), number.least(), number.most());
-            number.former().ifPresent(former -> section.number(former, number.usual(), number.least(), number.most()));
+            number(number, number.key(), number.least());
+            number.former().ifPresent(former -> number(number, former, number.least()));
         }
         for (String key : List.of("synchronous_mode_strict", "synchronous_private_names", "failsafe_mode", "check_timeline",
                 "maximum_lag_counts_unconfirmed_wal", "strict_guard_deadline", "pause")) {
@@ -69,10 +72,20 @@ final class DynamicSettings {
         return Duration.ofSeconds(ttl);
     }
 
+    /** Accepts what {@link DynamicNumber#in} can read, however large, and reports anything else. */
+    private long number(DynamicNumber number, String key, long least) {
+        OptionalLong value = section.find(key).orElse(null) instanceof Setting.Scalar scalar
+            ? number.read(scalar.value()) : OptionalLong.empty();
+        if (value.isPresent() && (value.getAsLong() >= least || OFF_IF_NEGATIVE.contains(number))) {
+            return Math.min(value.getAsLong(), number.most());
+        }
+        return section.number(key, number.usual(), least, number.most());
+    }
+
     private long timing(DynamicNumber number) {
         String key = number.key();
         long least = number.least();
-        long value = section.number(key, number.usual(), 0, number.most());
+        long value = number(number, key, 0);
         if (value < least) {
             section.findings().warn(section.origin(key), "bootstrap.dcs." + key + ": " + value + " is below " + least + "; "
                 + least + " will be used");

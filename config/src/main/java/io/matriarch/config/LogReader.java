@@ -21,6 +21,9 @@ final class LogReader {
     static final LineFormat LINE = new LineFormat("%s %s: %s", List.of(new LineFormat.Place(LogField.ASCTIME, 's'),
         new LineFormat.Place(LogField.LEVEL_NAME, 's'), new LineFormat.Place(LogField.MESSAGE, 's')));
     private static final int QUEUE = 1000;
+    private static final int LARGEST_QUEUE = 1_000_000;
+    /** Python numbers them 10, 20 and so on. */
+    private static final List<String> BY_NUMBER = List.of("DEBUG", "INFO", "WARNING", "ERROR", "CRITICAL");
     private static final Map<String, String> LEVELS = ordered("debug", "DEBUG", "info", "INFO", "warning", "WARNING",
         "error", "ERROR", "critical", "CRITICAL", "warn", "WARNING", "fatal", "CRITICAL");
 
@@ -46,9 +49,20 @@ final class LogReader {
         LogForm form = json ? new LogForm.Json(members(), constants) : new LogForm.Plain(line());
         Optional<LogFile> file = file();
         Optional<Integer> queue = section.has("max_queue_size") || file.isPresent()
-            ? Optional.of((int) section.number("max_queue_size", QUEUE, 1, 1_000_000)) : Optional.empty();
+            ? Optional.of(queueSize()) : Optional.empty();
         return new LogConfig(level, debugTraces, form, time(), file, queue, loggers(),
             section.flag("deduplicate_heartbeat_logs", false));
+    }
+
+    /** To Patroni, a size below 1 means no limit. Our queue is allocated in advance, so it needs one. */
+    private int queueSize() {
+        long size = section.number("max_queue_size", QUEUE);
+        if (size >= 1 && size <= LARGEST_QUEUE) {
+            return (int) size;
+        }
+        section.findings().warn(section.origin("max_queue_size"),
+            "log.max_queue_size: the queue holds at most " + LARGEST_QUEUE + " records");
+        return LARGEST_QUEUE;
     }
 
     private LineFormat line() {
@@ -135,8 +149,10 @@ final class LogReader {
         if (directory.filter(LogReader::isNoDirectory).isPresent()) {
             section.bad("dir", "a directory for patroni.log; this path is not a directory");
         }
-        int kept = (int) section.number("file_num", 4, 0, 10_000);
-        long size = section.number("file_size", 25_000_000, 1, Long.MAX_VALUE);
+        long count = section.number("file_num", 4);
+        long size = section.number("file_size", 25_000_000);
+        boolean rotates = count > 0 && size > 0;
+        int kept = rotates ? (int) Math.min(count, Integer.MAX_VALUE) : 0;
         Optional<Integer> mode = mode();
         return directory.map(d -> new LogFile(d, kept, size, mode));
     }
@@ -160,7 +176,13 @@ final class LogReader {
     private Map<String, String> loggers() {
         Map<String, String> loggers = new LinkedHashMap<>();
         section.textMap("loggers").forEach((name, text) -> {
-            String meant = LEVELS.get(text.toLowerCase(Locale.ROOT));
+            boolean inherits = text.equalsIgnoreCase("notset") || text.equals("0");
+            if (inherits) {
+                return;
+            }
+            String meant = text.matches("\\d{1,9}")
+                ? BY_NUMBER.get(Math.min((Integer.parseInt(text) - 1) / 10, BY_NUMBER.size() - 1))
+                : LEVELS.get(text.toLowerCase(Locale.ROOT));
             if (meant == null) {
                 section.findings().bad(section.origin("loggers"), section.full("loggers") + "." + name, text,
                     "one of " + String.join(", ", LEVELS.keySet()));

@@ -244,8 +244,14 @@ final class Section {
         return found.map(s -> new Secret(s.text()));
     }
 
+    /** A whole number without limits. */
+    long number(String key, long otherwise) {
+        return number(key, otherwise, Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
     long number(String key, long otherwise, long least, long most) {
-        String allowed = "a whole number from " + least + (most == Long.MAX_VALUE ? " up" : " to " + most);
+        String allowed = least == Long.MIN_VALUE ? "a whole number"
+            : "a whole number from " + least + (most == Long.MAX_VALUE ? " up" : " to " + most);
         Optional<Setting.Scalar> found = scalar(key, allowed);
         if (found.isEmpty()) {
             return find(key).isPresent() ? otherwise : byDefault(key, otherwise);

@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * The section {@code tags}.
  *
- * @param all every tag that says something, in the order of the file; values are strings, numbers or booleans
+ * @param all every tag that says something, in the order of the file; values are strings, numbers or booleans,
+ *            or for the user's own tags also lists and maps
  */
 public record TagsConfig(Map<String, Object> all, boolean nofailover, int failoverPriority, boolean noloadbalance,
                          boolean clonefrom, boolean nosync, boolean nostream, Optional<String> replicatefrom) {

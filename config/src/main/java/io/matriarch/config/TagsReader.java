@@ -37,7 +37,7 @@ final class TagsReader {
     }
 
     private static Optional<Integer> priority(Section tags, String key) {
-        return tags.has(key) ? Optional.of((int) tags.number(key, 1, 0, MOST)) : Optional.empty();
+        return tags.has(key) ? Optional.of((int) tags.number(key, 1, -MOST, MOST)) : Optional.empty();
     }
 
     private static void contradiction(Section tags, Map<String, Boolean> flags, String flag, String key, Optional<Integer> priority) {
@@ -54,7 +54,12 @@ final class TagsReader {
         names(tags).forEach(key -> {
             boolean custom = !tags.isKnown(key);
             Optional<Setting> value = tags.findTyped(key);
-            if (value.isPresent() && !(value.get() instanceof Setting.Scalar)) {
+            boolean isNested = value.isPresent() && !(value.get() instanceof Setting.Scalar);
+            if (isNested && custom) {
+                tags.known(List.of(key));
+                all.put(key, PlainValue.of(value.get()));
+                tags.show(key, Redaction.value(key, all.get(key)), value.get().origin());
+            } else if (isNested) {
                 tags.bad(key, "a single value");
             } else if (value.isPresent() && value.get() instanceof Setting.Scalar scalar && scalar.value() != null) {
                 if (flags.getOrDefault(key, true) || Optional.ofNullable(PRIORITIES.get(key)).filter(tags::has).isPresent()) {

@@ -54,8 +54,10 @@ public record ToolSettings(Optional<Path> binDir, Map<String, String> binNames, 
         if (rewinds) {
             given.add("use_pg_rewind");
         }
-        int timeout = given.contains("pg_ctl_timeout") ? (int) section.number("pg_ctl_timeout", STANDARD.pgCtlTimeoutSeconds, 0, Integer.MAX_VALUE)
+        long written = given.contains("pg_ctl_timeout")
+            ? section.number("pg_ctl_timeout", STANDARD.pgCtlTimeoutSeconds, 0, Long.MAX_VALUE)
             : STANDARD.pgCtlTimeoutSeconds;
+        int timeout = (int) Math.min(written, Integer.MAX_VALUE);
         return new ToolSettings(section.file("bin_dir"), programs, section.text("database").orElse(STANDARD.database),
             ToolOptions.read(section, "basebackup", ToolOptions.BASEBACKUP_OWN), ToolOptions.read(section, "rewind", ToolOptions.REWIND_OWN),
             timeout, section.flag("use_pg_rewind").orElse(rewinds), given);

@@ -33,12 +33,22 @@ final class LogFileAppender extends RollingFileAppender<ILoggingEvent> {
             protected int getMaxWindowSize() {
                 return Integer.MAX_VALUE;
             }
+
+            /** Logback would visit every number up to {@code log.file_num}. */
+            @Override
+            public void rollover() {
+                int last = 1;
+                while (last < config.kept() && Files.exists(Path.of(rawFileProperty() + "." + last))) {
+                    last++;
+                }
+                setMaxIndex(last);
+                super.rollover();
+            }
         };
         older.setContext(getContext());
         older.setParent(this);
         older.setFileNamePattern(rawFileProperty() + ".%i");
         older.setMinIndex(1);
-        older.setMaxIndex(Math.max(1, config.kept()));
         older.start();
         SizeBasedTriggeringPolicy<ILoggingEvent> full = new SizeBasedTriggeringPolicy<>();
         full.setContext(getContext());

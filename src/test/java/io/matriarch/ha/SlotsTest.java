@@ -374,6 +374,17 @@ class SlotsTest {
     }
 
     @Test
+    void aNewSlotIsPublishedAtOnceAndItsProgressOnlyEveryLoopWait() {
+        Facts f = facts(A, Map.of("ttl", 30));
+        List<Effect> effects = new ArrayList<>();
+        PrimaryDuties.status(having(f, List.of(slot("b", 4000))), new Lsn(5000), f.memory(), effects);
+        assertEquals(List.of(), effects);
+        PrimaryDuties.status(having(f, List.of(slot("d", 4000))), new Lsn(5000), f.memory(), effects);
+        assertEquals(1, effects.size());
+        assertEquals(new Lsn(4000), ((Effect.WriteStatus) effects.get(0)).status().slots().get("d"));
+    }
+
+    @Test
     void theLeaderKeepsTheSlotOfAMemberThatIsAwayForAWhile() {
         Situation s = Situation.leading();
         HaMemory first = s.decision().memory();

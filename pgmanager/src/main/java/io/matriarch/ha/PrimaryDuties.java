@@ -85,10 +85,12 @@ final class PrimaryDuties {
         boolean sameSite = view.status().currentSite().equals(f.settings().options().site());
         Optional<Lsn> confirmed = LagLimit.toPublish(f);
         boolean sameGuarantee = confirmed.isPresent() == view.status().confirmed().isPresent();
-        if (!flushed.isKnown() || (!due && sameSite && sameGuarantee)) {
+        ClusterStatus next = SlotDuty.status(f, f.memory(), view, flushed).withConfirmed(confirmed);
+        boolean hasNewSlot = f.postgres().slotStates().stream().map(SlotState::name)
+                .anyMatch(name -> next.slots().containsKey(name) && !view.status().slots().containsKey(name));
+        if (!flushed.isKnown() || (!due && sameSite && sameGuarantee && !hasNewSlot)) {
             return memory;
         }
-        ClusterStatus next = SlotDuty.status(f, f.memory(), view, flushed).withConfirmed(confirmed);
         boolean sameSlots = next.slots().equals(view.status().slots()) && next.retainSlots().equals(view.status().retainSlots());
         boolean samePositions = flushed.equals(upkeep.statusWritten()) && confirmed.equals(view.status().confirmed());
         if (samePositions && sameSlots && sameSite) {

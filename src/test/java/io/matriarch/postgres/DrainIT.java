@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.DrainFlag;
+import io.matriarch.cluster.OpenTransaction;
+import io.matriarch.config.Credentials;
 import io.matriarch.ha.Drained;
 import io.matriarch.ha.Operation;
 import io.matriarch.harness.Needs;
@@ -20,11 +22,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -98,6 +102,43 @@ class DrainIT extends TwoMembers {
             assertEquals(DONE, run(open, "COMMIT"));
             assertEquals(0, restart.join().aborted());
             assertEquals("0", a.ask(FLAGS));
+        }
+    }
+
+    private Connection connectAs(Credentials login, String application) throws SQLException {
+        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + a.config.listenPort()
+                + "/postgres?socketTimeout=60&ApplicationName=" + application.replace(' ', '+'), login.username(),
+                login.password().orElseThrow().reveal());
+    }
+
+    private static long pid(Connection connection) throws SQLException {
+        return connection.unwrap(PGConnection.class).getBackendPID();
+    }
+
+    @Test
+    void aClientWithTheAgentsNameIsReportedAndAwaited() throws Exception {
+        a.mustRun(new Operation.Bootstrap());
+        createApplication();
+        Credentials superuser = a.config.authentication().superuser();
+        Connections.Target local = new Connections.Target("127.0.0.1", a.config.listenPort(), "postgres", superuser);
+        try (Connection client = connect(a, "Matriarch");
+                Connection admin = connectAs(superuser, "Matriarch doctor");
+                Connection own = Connections.open(local, "Matriarch", LONG, Duration.ZERO);
+                Connection otherAgent = connectAs(a.config.authentication().rewind().orElseThrow(), "Matriarch")) {
+            assertEquals(DONE, run(own, "BEGIN"));
+            CompletableFuture<String> question = inThread(() -> run(otherAgent, "SELECT pg_sleep(60)"));
+            awaitAnswer("1", "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+            assertEquals(DONE, run(admin, "BEGIN"));
+            assertEquals(DONE, run(client, "BEGIN; INSERT INTO t VALUES ('open'); SELECT pg_sleep(1)"));
+            assertEquals(Set.of(pid(client), pid(admin)), a.postgres.facts().server().transactions().orElseThrow()
+                    .stream().map(OpenTransaction::pid).collect(Collectors.toSet()));
+
+            CompletableFuture<Drained> restart = restart(LONG);
+            awaitAnswer("1", FLAGS);
+            assertEquals(DONE, run(client, "SELECT pg_sleep(1); COMMIT"));
+            assertEquals(DONE, run(admin, "COMMIT"));
+            assertEquals(0, restart.join().aborted());
+            assertEquals(TERMINATED, question.join());
         }
     }
 

@@ -66,7 +66,7 @@ class UsersNamesIT extends TwoMembers {
             Heartbeat.Facts facts = heartbeat("agent");
             assertEquals(Map.of("feed", "s\uFFFD\uFFFD\\\uFFFD", "other", "café"), databasesOfSlots(facts));
             assertEquals(1, facts.replicas().size());
-            assertFalse(ClientSessions.transactions(agent).isEmpty());
+            assertFalse(ClientSessions.transactions(agent, a.config.authentication()).isEmpty());
             ServerFacts server = doctor("agent");
             assertEquals(7, server.databases().size());
             assertTrue(server.commitSettings().stream().anyMatch(setting -> setting.value().equals("off")));

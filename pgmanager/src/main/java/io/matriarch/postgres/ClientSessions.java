@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.cluster.DrainFlag;
 import io.matriarch.cluster.OpenTransaction;
+import io.matriarch.config.PostgresqlConfig.Authentication;
 import io.matriarch.ha.DrainProgress;
 import io.matriarch.ha.DrainProgress.Session;
 import java.sql.Connection;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,9 +25,8 @@ import org.slf4j.LoggerFactory;
 /** Lists the client sessions of the local server, and terminates idle ones. For the thread of the running operation. */
 final class ClientSessions {
 
-    /** The condition for a row of {@code pg_stat_activity} that belongs to a client and not to an agent. */
-    private static final String IS_CLIENT = "backend_type = 'client backend' AND pid <> pg_backend_pid()"
-            + " AND application_name NOT IN ('Matriarch', 'Matriarch doctor', 'Matriarch slot')";
+    /** The condition for a row of {@code pg_stat_activity} that belongs to a client or an agent. */
+    private static final String IS_CLIENT = "backend_type = 'client backend' AND pid <> pg_backend_pid()";
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
@@ -36,9 +37,9 @@ final class ClientSessions {
     private static final String SESSIONS = "SELECT pid, " + IS_CLIENT + " AND NOT " + IS_BLOCKED_CONSUMER + """
             , state IS NULL OR state = 'starting', (extract(epoch FROM clock_timestamp() - backend_start) * 1000)::bigint, xact_start::text,
               CASE state WHEN 'idle' THEN (extract(epoch FROM clock_timestamp() - state_change) * 1000)::bigint END
-            FROM pg_stat_activity""";
+            """ + ", " + OwnSessions.COLUMNS + " FROM pg_stat_activity";
     private static final String TRANSACTIONS = "SELECT pid, application_name, floor(extract(epoch FROM clock_timestamp() - xact_start))::bigint"
-            + " FROM pg_stat_activity WHERE xact_start IS NOT NULL AND " + IS_CLIENT;
+            + ", " + OwnSessions.COLUMNS + " FROM pg_stat_activity WHERE xact_start IS NOT NULL AND " + IS_CLIENT;
     /**
      * Runs in the server and takes a new snapshot for each session, unless it may reuse the last one. Only
      * microseconds then pass between the check and the signal. It also catches a session that is idle for just one
@@ -86,11 +87,13 @@ final class ClientSessions {
 
     private final LocalSql sql;
     private final ServerProcess server;
+    private final Supplier<ServerSettings> settings;
     private boolean failing;
 
-    ClientSessions(LocalSql sql, ServerProcess server) {
+    ClientSessions(LocalSql sql, ServerProcess server, Supplier<ServerSettings> settings) {
         this.sql = sql;
         this.server = server;
+        this.settings = settings;
     }
 
     /** Includes clients that are still logging in, which {@code pg_stat_activity} does not show. */
@@ -99,13 +102,13 @@ final class ClientSessions {
         return sql.query(connection -> read(connection, processes), QUERY_TIMEOUT);
     }
 
-    private static List<Session> read(Connection connection, Set<Long> processes) throws SQLException {
+    private List<Session> read(Connection connection, Set<Long> processes) throws SQLException {
         List<Session> sessions = new ArrayList<>();
         Set<Long> unlisted = new HashSet<>(processes);
         try (PreparedStatement statement = connection.prepareStatement(SESSIONS); ResultSet row = statement.executeQuery()) {
             while (row.next()) {
                 unlisted.remove(row.getLong(1));
-                if (row.getBoolean(2)) {
+                if (row.getBoolean(2) && !OwnSessions.isAgent(row, settings.get().authentication())) {
                     sessions.add(new Session(row.getLong(1), row.getBoolean(3) ? Optional.empty() : Optional.of(Duration.ofMillis(row.getLong(4))),
                             Optional.ofNullable(row.getString(5)), Optional.ofNullable(row.getObject(6, Long.class)).map(Duration::ofMillis)));
                 }
@@ -122,14 +125,16 @@ final class ClientSessions {
     }
 
     List<OpenTransaction> transactions() throws SQLException {
-        return sql.query(ClientSessions::transactions, QUERY_TIMEOUT);
+        return sql.query(connection -> transactions(connection, settings.get().authentication()), QUERY_TIMEOUT);
     }
 
-    static List<OpenTransaction> transactions(Connection connection) throws SQLException {
+    static List<OpenTransaction> transactions(Connection connection, Authentication logins) throws SQLException {
         List<OpenTransaction> open = new ArrayList<>();
         try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(TRANSACTIONS)) {
             while (row.next()) {
-                open.add(new OpenTransaction(row.getLong(1), row.getString(2), row.getLong(3)));
+                if (!OwnSessions.isAgent(row, logins)) {
+                    open.add(new OpenTransaction(row.getLong(1), row.getString(2), row.getLong(3)));
+                }
             }
         }
         return open;

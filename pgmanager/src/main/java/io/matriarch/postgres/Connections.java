@@ -184,14 +184,19 @@ public final class Connections {
     /** Tries the alternate password if the server rejects the first. */
     private static Connection logIn(Target target, Properties given) throws SQLException {
         try {
-            return DriverManager.getConnection(address(target), NamedHostSocketFactory.configure(target, given));
+            return logInOnce(target, given);
         } catch (SQLException e) {
             if (!isWrongPassword(e) || target.login().alternate().isEmpty()) {
                 throw e;
             }
             given.setProperty("password", target.login().alternate().get().reveal());
-            return DriverManager.getConnection(address(target), NamedHostSocketFactory.configure(target, given));
+            return logInOnce(target, given);
         }
+    }
+
+    private static Connection logInOnce(Target target, Properties given) throws SQLException {
+        return OwnSessions.add(
+                DriverManager.getConnection(address(target), NamedHostSocketFactory.configure(target, given)));
     }
 
     public static boolean isWrongPassword(SQLException e) {

@@ -84,7 +84,8 @@ final class ServerLook {
                     modern ? "pg_database_collation_actual_version(oid)" : "NULL"), 1).get(0).get(0);
             Map<String, Object> facts = Jackson.plain().readerForMapOf(Object.class).readValue(answer);
             facts.put("programs", onDisk(programs));
-            facts.put("transactions", ClientSessions.transactions(connection).stream().filter(open -> open.seconds() > 0).map(FactsDocument::write).toList());
+            facts.put("transactions", ClientSessions.transactions(connection, settings.authentication()).stream()
+                    .filter(open -> open.seconds() > 0).map(FactsDocument::write).toList());
             facts.put("overrides", OverrideLook.at(connection, settings).stream().map(FactsDocument::write).toList());
             facts.put("unreadable", FactsDocument.write(unreadable(connection)));
             ServerFacts read = FactsDocument.read(ServerFacts.class, facts);

@@ -69,7 +69,7 @@ final class ServerParts {
         founding = new Founding(dataDirectory, programs, files, starter, bootstrap,
                 new Founding.Tools(settings::get, address, sql, pgpass));
         hooks = new Hooks(settings::get, programs);
-        drain = new Drain(new ClientSessions(sql, server), guard, exits::tell);
+        drain = new Drain(new ClientSessions(sql, server, settings::get), guard, exits::tell);
     }
 
     /** Returns another server, reached with the present settings. */

@@ -21,7 +21,8 @@
  * {@link LibraryLook}, {@link ConfiguredPrograms}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link BlockingArchiveCommands},
- * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link LateWalSenders},
+ * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link OwnSessions},
+ * {@link LateWalSenders},
  * {@link CheckpointerWork},
  * {@link Premises}, {@link RecoverySync}, {@link CheckpointProgress}, {@link StopProgress}, {@link SlowArchive}, {@link OperationFailedException}
  * <li>New data (founded, or copied from another server): {@link Founding}, {@link ReplicaCreation}, {@link BaseBackup}, {@link ProgressOutput},

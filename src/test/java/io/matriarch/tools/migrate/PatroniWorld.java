@@ -84,6 +84,9 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
     /** How many more requests and orders the migrating process lives. */
     int life = Integer.MAX_VALUE;
 
+    /** The hosts of {@code patroni_raft_controller}, and whether it runs there. */
+    final Map<String, Boolean> controllers = new TreeMap<>();
+
     private final boolean raft;
     private final MemoryReplicatedStore store = new MemoryReplicatedStore();
     private final Side fresh = new Side("the new store", store, KEYS, this::voterCommits);
@@ -102,8 +105,10 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
     }
 
     RestMigration migration() {
+        List<HostPort> partners = new ArrayList<>(List.of(new HostPort("a", 1), new HostPort("c", 1)));
+        controllers.keySet().forEach(host -> partners.add(new HostPort(host, 2)));
         RaftConfig peers = new RaftConfig(Path.of("/raft"), Optional.of(new HostPort("b", 1)), Optional.empty(),
-                List.of(new HostPort("a", 1), new HostPort("c", 1)), Duration.ofSeconds(3), "");
+                partners, Duration.ofSeconds(3), "");
         ClientConfig client = new ClientConfig(Optional.of("main"), "/service", Optional.empty(),
                 new CtlConfig(Optional.empty(), false), Optional.of(peers), Optional.empty());
         PatroniFile file = new PatroniFile(client,
@@ -214,7 +219,14 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
     }
 
     private boolean hasStore() {
-        return !raft || Collections.frequency(running.values(), Agent.PATRONI) >= 2;
+        int peers = Collections.frequency(running.values(), Agent.PATRONI)
+                + Collections.frequency(controllers.values(), true);
+        return !raft || peers > (NAMES.size() + controllers.size()) / 2;
+    }
+
+    @Override
+    public boolean listens(HostPort address) {
+        return address.port() == 1 ? running.get(address.host()) == Agent.PATRONI : controllers.get(address.host());
     }
 
     boolean isPaused() {

@@ -269,6 +269,55 @@ class RestMigrationTest {
         assertBack(world);
     }
 
+    private static void migrateAndStop(PatroniWorld world, List<String> controllers) {
+        controllers.forEach(host -> world.controllers.put(host, true));
+        world.run();
+        world.controllers.replaceAll((host, runs) -> false);
+    }
+
+    @Test
+    void aRollbackNamesControllersThatAreOffAndDoesWithoutThem() {
+        PatroniWorld raft = new PatroniWorld(true);
+        migrateAndStop(raft, List.of("x", "y"));
+        raft.rollback();
+        assertBack(raft);
+        String said = String.join("\n", raft.said);
+        assertTrue(said.contains("patroni_raft_controller: nothing answers at x:2, y:2."), said);
+    }
+
+    @Test
+    void aRollbackWithoutControllersCanBeRepeated() {
+        killEverywhere(true, raft -> migrateAndStop(raft, List.of("x", "y")), PatroniWorld::rollback, killed -> {
+            killed.rollback();
+            assertBack(killed);
+        });
+    }
+
+    @Test
+    void controllersOnTheHostsOfMembersAreCounted() {
+        PatroniWorld raft = new PatroniWorld(true);
+        migrateAndStop(raft, List.of("a", "c"));
+        raft.rollback();
+        assertBack(raft);
+        assertTrue(raft.said.toString().contains("The rollback does without patroni_raft_controller"));
+    }
+
+    @Test
+    void aRollbackThatNeedsAControllerDoesNotBeginUntilItRuns() {
+        PatroniWorld raft = new PatroniWorld(true);
+        migrateAndStop(raft, List.of("x", "y", "z"));
+        assertThrows(MigrationException.class, raft::rollback);
+        String said = String.join("\n", raft.said);
+        assertTrue(said.contains("no majority; start patroni_raft_controller"), said);
+        assertMoved(raft);
+
+        raft.controllers.replaceAll((host, runs) -> true);
+        raft.said.clear();
+        raft.rollback();
+        assertBack(raft);
+        assertFalse(raft.said.toString().contains("nothing answers"));
+    }
+
     @Test
     void aStandbyClusterKeepsItsLeader() {
         world.config.put("standby_cluster", Map.of("host", "remote"));

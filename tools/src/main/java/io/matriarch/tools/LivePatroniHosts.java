@@ -9,6 +9,7 @@ import io.matriarch.postgres.CommitRule;
 import io.matriarch.tools.cli.AbortedError;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.HttpMemberApi;
+import io.matriarch.tools.cli.PortState;
 import io.matriarch.tools.deploy.migration.MigrationHosts;
 import io.matriarch.tools.migrate.PatroniHosts;
 import io.matriarch.tools.migrate.PatroniUnit;
@@ -45,6 +46,11 @@ record LivePatroniHosts(HttpMemberApi api, Supplier<Credentials> replication, Op
     @Override
     public CommitRule commitRule(HostPort server) throws SQLException {
         return CommitRule.read(server, replication.get());
+    }
+
+    @Override
+    public boolean listens(HostPort address) {
+        return PortState.probe(address).join() == PortState.OPEN;
     }
 
     @Override

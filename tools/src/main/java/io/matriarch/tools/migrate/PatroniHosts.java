@@ -26,6 +26,9 @@ public interface PatroniHosts {
     /** Asks a primary which standbys its commits wait for. */
     CommitRule commitRule(HostPort server) throws SQLException;
 
+    /** Returns whether an address accepts a TCP connection. */
+    boolean listens(HostPort address);
+
     /** Returns whether the operator's command proves that Patroni cannot start on a host; false without a command. */
     boolean isMasked(MemberName member, String host);
 }

@@ -4,7 +4,6 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Internal;
 import io.matriarch.config.PatroniFile;
-import io.matriarch.config.RaftConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -173,11 +172,6 @@ public final class RestMigration {
 
     /** Gives the cluster back to Patroni if no check is bad, or resumes the rollback. */
     public void rollback(Supplier<List<Check>> checks, WayBack way) {
-        int peers = 0;
-        if (file.raft().isPresent()) {
-            RaftConfig raft = file.raft().get();
-            peers = raft.partnerAddrs().size() + (raft.selfAddr().isPresent() ? 1 : 0);
-        }
-        new RestRollback(fresh, hosts, peers, means, way, file.apiUrl()).run(checks);
+        new RestRollback(fresh, hosts, file.raft(), means, way, file.apiUrl()).run(checks);
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.DynamicConfig;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.RaftConfig;
 import io.matriarch.store.KeyValue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,22 +25,30 @@ import java.util.function.UnaryOperator;
  */
 final class RestRollback {
 
+    private static final String RAFT_MAJORITY = ". Its Raft needs a majority, counting any " + RaftControllers.PROGRAM;
+
     private final Side fresh;
     private final PatroniHosts hosts;
+    private final Optional<RaftConfig> raft;
+    /** The size of that group, and 0 for any other store. */
     private final int raftPeers;
     private final Means means;
     private final Consumer<String> say;
     private final WayBack way;
     private final Optional<String> ownApiUrl;
+    /** As found at the start of the command, so that all its steps agree. */
+    private RaftControllers controllers = RaftControllers.NONE_OFF;
 
     /**
-     * @param raftPeers the size of Patroni's own Raft group, and 0 for any other store
+     * @param raft      Patroni's own Raft group; empty for any other store
      * @param ownApiUrl that of the member on whose host the command runs
      */
-    RestRollback(Side fresh, PatroniHosts hosts, int raftPeers, Means means, WayBack way, Optional<String> ownApiUrl) {
+    RestRollback(Side fresh, PatroniHosts hosts, Optional<RaftConfig> raft, Means means, WayBack way,
+            Optional<String> ownApiUrl) {
         this.fresh = fresh;
         this.hosts = hosts;
-        this.raftPeers = raftPeers;
+        this.raft = raft;
+        this.raftPeers = raft.map(config -> RaftControllers.peers(config).size()).orElse(0);
         this.means = means;
         this.say = means.say();
         this.way = way;
@@ -55,6 +64,11 @@ final class RestRollback {
             return;
         }
         List<Check> outlook = new ArrayList<>(new RollbackOutlook(way, before).checks());
+        if (raft.isPresent() && found.get().opened()) {
+            controllers = RaftControllers.find(raft.get(), members(), found.get().finished());
+            controllers.check(returningPeers(found.get().progress(), present(before)) > raftPeers / 2)
+                    .ifPresent(outlook::add);
+        }
         if (found.get().direction() == Note.Direction.FORWARD) {
             if (found.get().opened()) {
                 refuseWhatPatroniCannotRun(before.view(), found.get().progress().former());
@@ -77,10 +91,20 @@ final class RestRollback {
         });
     }
 
+    private static List<MemberName> present(Picture now) {
+        Note note = Note.required(now);
+        return note.finished() ? List.copyOf(now.view().members().keySet()) : note.progress().names();
+    }
+
+    /** Returns how many peers of Patroni's Raft run at the end of the rollback. */
+    private int returningPeers(RestProgress progress, List<MemberName> present) {
+        return raftPeers - absent(progress, present).size() - controllers.off();
+    }
+
     private List<Check> staleState(Picture now) {
         Note note = Note.required(now);
         MemberName leader = now.leader().orElse(note.primary().orElseThrow());
-        List<MemberName> all = note.finished() ? List.copyOf(now.view().members().keySet()) : note.progress().names();
+        List<MemberName> all = present(now);
         boolean isLockedOut = ownApiUrl.isPresent() && ownApiUrl.equals(now.apiUrl(leader))
                 && RollbackOutlook.admitsOnlyByMembership(way);
         return new StaleStore(now, leader, raftPeers > 0, replicasSuffice(note.progress(), all, leader), isLockedOut)
@@ -222,7 +246,7 @@ final class RestRollback {
 
     /** Returns whether Patroni's store answers before Patroni runs on the leader. */
     private boolean replicasSuffice(RestProgress progress, List<MemberName> present, MemberName leader) {
-        boolean haveMajority = raftPeers - absent(progress, present).size() - 1 > raftPeers / 2;
+        boolean haveMajority = returningPeers(progress, present) - 1 > raftPeers / 2;
         return present.stream().anyMatch(name -> !name.equals(leader)) && (raftPeers == 0 || haveMajority);
     }
 
@@ -304,7 +328,7 @@ final class RestRollback {
 
     private void awaitPatroni(RestMembers members, MemberName member) {
         means.patience().until("Patroni answers on " + member + ". It needs its store"
-                + (raftPeers > 0 ? " and a writable raft.data_dir" : "") + "; see there: journalctl -u "
+                + (raftPeers > 0 ? " and a writable raft.data_dir" + RAFT_MAJORITY : "") + "; see there: journalctl -u "
                 + members.progress().former().unit(), () -> members.runs(member, Orders.Agent.PATRONI));
         if (admittedAs(members).equals(Optional.of(member))) {
             means.patience().until("Patroni has registered " + member,
@@ -315,7 +339,8 @@ final class RestRollback {
     private void putConfig(RestMembers members, MemberName member, DynamicConfig config) {
         Map<String, Object> paused = new LinkedHashMap<>(config.document());
         paused.put(Pause.PAUSE, true);
-        means.patience().retry("Patroni on " + member + " accepts the configuration",
+        means.patience().retry("Patroni on " + member + " accepts the configuration"
+                + (raftPeers > 0 ? RAFT_MAJORITY : ""),
                 () -> members.api(member).replaceConfig(paused));
         members.hurry(member);
     }

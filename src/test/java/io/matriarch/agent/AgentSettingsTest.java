@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -56,6 +57,24 @@ class AgentSettingsTest {
         assertEquals(List.of("scope: other takes effect at the next start of the agent; until then it is main",
                 "name: node2 takes effect at the next start of the agent; until then it is node1",
                 "namespace: /db takes effect at the next start of the agent; until then it is /service"), warnings);
+    }
+
+    @Test
+    void aReloadSaysThatItRenewsNoSystemdCredential() throws Exception {
+        Path credentials = Files.createDirectory(directory.resolve("credentials"));
+        Files.writeString(credentials.resolve("su"), "secret");
+        Map<String, String> environment = Map.of("CREDENTIALS_DIRECTORY", credentials.toString());
+        Path plain = Files.writeString(directory.resolve("plain"), "secret");
+        for (String secret : List.of("$CREDENTIALS_DIRECTORY/su", credentials + "/su", plain.toString())) {
+            Path file = Files.writeString(directory.resolve("a.yml"),
+                    YAML.replace("username: postgres", "username: postgres, password_file: " + secret));
+            AgentSettings settings = new AgentSettings(ConfigLoader.load(Optional.of(file), environment).config(),
+                    Optional.of(file), environment, config -> { }, new SystemdNotices(Map.of()));
+            String said = String.join("\n", linesOf(LivingConfig.class, Level.INFO, () -> reload(settings)));
+            assertEquals(secret.endsWith("/su"), said.contains(
+                    "postgresql.authentication.superuser.password_file: a reload does not renew a systemd credential"),
+                    said);
+        }
     }
 
     @Test
@@ -148,13 +167,20 @@ class AgentSettingsTest {
     }
 
     private static List<String> warningsOf(Class<?> source, Runnable action) {
+        return linesOf(source, Level.WARN, action);
+    }
+
+    private static List<String> linesOf(Class<?> source, Level least, Runnable action) {
         Logger log = (Logger) LoggerFactory.getLogger(source);
         ListAppender<ILoggingEvent> seen = new ListAppender<>();
         seen.start();
         log.addAppender(seen);
+        Level before = log.getLevel();
+        log.setLevel(least);
         try {
             action.run();
         } finally {
+            log.setLevel(before);
             log.detachAppender(seen);
         }
         return seen.list.stream().map(ILoggingEvent::getFormattedMessage).toList();

@@ -152,6 +152,13 @@ class SecretFilesTest {
     }
 
     @Test
+    void aMissingCredentialNeedsARestartOfTheUnit() throws Exception {
+        String problem = problem(config(superuser("password_file: $CREDENTIALS_DIRECTORY/new")),
+                Map.of("CREDENTIALS_DIRECTORY", directory.toString()));
+        assertTrue(problem.contains("add its LoadCredential= and restart the unit"), problem);
+    }
+
+    @Test
     void aCheckSkipsOnlyCredentialsAndOnlyOutsideTheUnit() throws Exception {
         Optional<Path> config = config(superuser("password_file: $CREDENTIALS_DIRECTORY/su"));
         assertEquals(Set.of("postgresql.authentication.superuser.password_file"),

@@ -135,7 +135,7 @@ final class SecretFiles {
         }
     }
 
-    private static byte[] bytes(Path file) throws Unusable {
+    private byte[] bytes(Path file) throws Unusable {
         try {
             // A pipe would block, and could not be read again at a reload.
             if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
@@ -145,7 +145,9 @@ final class SecretFiles {
                 return in.readNBytes(MOST_KIB * 1024 + 1);
             }
         } catch (NoSuchFileException e) {
-            throw new Unusable("does not exist; create it, or correct the path", e);
+            boolean isCredential = !credentials.isEmpty() && file.startsWith(credentials);
+            throw new Unusable("does not exist; " + (isCredential ? "add its LoadCredential= and restart the unit"
+                    : "create it") + ", or correct the path", e);
         } catch (AccessDeniedException e) {
             throw new Unusable("is not readable for the user " + System.getProperty("user.name")
                     + "; change its owner or mode, or run as a user who may read it", e);

@@ -47,6 +47,7 @@ final class AgentSettings implements SettingsSource {
                   Consumer<AgentConfig> onReload, SystemdNotices systemd) {
         this.living = new LivingConfig<>(config, () -> {
             LoadedConfig loaded = ConfigLoader.load(file, environment);
+            LivingConfig.noteCredentials(loaded.settings(), environment);
             return sameMember(config, LivingConfig.warned(loaded.config(), loaded.warnings()));
         }, AgentConfig::log);
         this.config = config;

@@ -1,8 +1,10 @@
 package io.matriarch.agent;
 
 import io.matriarch.config.ConfigException;
+import io.matriarch.config.EffectiveSetting;
 import io.matriarch.config.LogConfig;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -40,6 +42,22 @@ final class LivingConfig<T> {
     static <T> T warned(T config, List<String> warnings) {
         warnings.forEach(LOG::warn);
         return config;
+    }
+
+    /** Names the keys whose files systemd has copied at the start of the unit. */
+    static void noteCredentials(List<EffectiveSetting> settings, Map<String, String> environment) {
+        String directory = environment.getOrDefault("CREDENTIALS_DIRECTORY", "");
+        if (directory.isEmpty()) {
+            return;
+        }
+        List<String> prefixes = List.of(directory + "/", "$CREDENTIALS_DIRECTORY/", "${CREDENTIALS_DIRECTORY}/");
+        List<String> keys = settings.stream()
+                .filter(setting -> prefixes.stream().anyMatch(String.valueOf(setting.value())::startsWith))
+                .map(setting -> String.join(".", setting.path())).distinct().toList();
+        if (!keys.isEmpty()) {
+            LOG.info("{}: a reload does not renew a systemd credential; if its source has changed, restart the unit",
+                    String.join(", ", keys));
+        }
     }
 
     T current() {

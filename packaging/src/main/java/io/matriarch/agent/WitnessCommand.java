@@ -50,6 +50,7 @@ final class WitnessCommand implements Callable<Integer> {
             // the other sections count from the next start on
             LivingConfig<LogConfig> living = new LivingConfig<>(loaded.config().log(), () -> {
                 LoadedWitness again = ConfigLoader.loadWitness(Optional.ofNullable(config), System.getenv());
+                LivingConfig.noteCredentials(again.settings(), System.getenv());
                 return LivingConfig.warned(again.config().log(), again.warnings());
             }, Function.identity());
             Signals.onHangup(living::reload);

@@ -99,14 +99,18 @@ static void die(int code, const char *what) {
     exit(code);
 }
 
-/* Writes to the agent and to the log of the server from a child: either may be stuck. */
+/* Writes to the agent and to the log of the server from a child: either may be stuck. At the limit on processes, the
+ * twin passes the line to the agent instead; if it is stuck too, the line is dropped. */
 static void say(int log, const char *format, ...) {
-    if (fork() != 0) return;
     char line[400];
     va_list arguments;
     va_start(arguments, format);
     int n = vsnprintf(line, sizeof line - 1, format, arguments);
+    if (n > (int)sizeof line - 2) n = sizeof line - 2;
     line[n++] = '\n';
+    pid_t writer = fork();
+    if (writer < 0 && write(alive[1], line, n) < 0) return;
+    if (writer != 0) return;
     close(alive[1]);
     close(lock);
     if (wd >= 0) close(wd); /* released by the last who has it */
@@ -127,16 +131,18 @@ static void go_first(void) {
 
 static void start_twin(void) {
     if (alive[0] < 0 && pipe2(alive, O_CLOEXEC) != 0) die(1, "pipe");
+    fcntl(alive[1], F_SETFL, O_NONBLOCK);
     twin = fork();
     if (twin != 0) return;
-    char c;
+    char lines[4096];
     go_first();
     child = 0;
     close(alive[1]);
     close(feed);
-    close(reply);
     if (wd >= 0) close(wd);
-    while (read(alive[0], &c, 1) != 0) continue;
+    for (ssize_t n; (n = read(alive[0], lines, sizeof lines)) != 0;) {
+        if (n > 0 && write(reply, lines, n) < 0) continue; /* the agent asks again */
+    }
     for (int left; (left = kill_all());) usleep(1000 * rescan_delay(left));
     _exit(0);
 }

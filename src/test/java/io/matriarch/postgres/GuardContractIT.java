@@ -151,6 +151,20 @@ class GuardContractIT {
                 kind.name().toLowerCase(Locale.ROOT), name, commits, (last - deadline) / 1e6, beyond, (gone - deadline) / 1e6));
     }
 
+    @Test
+    void atTheLimitOnProcessesTheGuardStillAnswersAndKills() throws Exception {
+        GuardedServer server = server(Kind.BINARY, false);
+        server.awaitReady();
+        List<String> limit = new ArrayList<>(TestMember.prefix().words());
+        limit.addAll(List.of("prlimit", "--pid=" + server.guard.pid(), "--nproc=1"));
+        assertEquals(0, new ProcessBuilder(limit).start().waitFor());
+
+        assertTrue(server.order("arm", E, I, String.valueOf(Uptime.millis() + GuardedServer.SPAN)).isArmed());
+
+        server.awaitGone();
+        assertEquals(List.of(), server.servers());
+    }
+
     /** A server that an agent feeds, with both kinds of clients. */
     private record Fed(GuardedServer server, Process agent, List<CommitClient> clients) {
     }

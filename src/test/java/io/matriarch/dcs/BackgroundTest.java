@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +48,20 @@ class BackgroundTest {
         repetition.close();
         thread.join();
         assertEquals(List.of(), traces());
+    }
+
+    @Test
+    void anErrorIsLoggedAndDoesNotEndARepetition() throws Exception {
+        CountDownLatch rounds = new CountDownLatch(2);
+        try (var unused = Background.repeat(log, "sweep", Duration.ofMillis(1), () -> {
+            rounds.countDown();
+            if (rounds.getCount() == 1) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+        })) {
+            rounds.await();
+        }
+        assertEquals(List.of("Failed to sweep"), traces());
     }
 
     @Test

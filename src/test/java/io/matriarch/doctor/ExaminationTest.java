@@ -101,6 +101,8 @@ class ExaminationTest {
             p.plant("a", "host.worst_stall", 9200);
             p.plant("a", "host.lease", 5000);
         }));
+        all.put(Check.PROCESS_LIMIT, new Fault(CRITICAL, "the limit on processes is reached",
+                p -> p.plant("a", "unknown", Map.of(MemberFacts.NO_THREADS, "refused"))));
         all.put(Check.CPU_STARVED, new Fault(WARNING, "takes at least 5 s; the leader lease is limited", p -> {
             p.plant("a", "host.starved", true);
             p.plant("a", "host.worst_stall", 30_000);

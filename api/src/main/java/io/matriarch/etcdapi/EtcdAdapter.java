@@ -2,6 +2,7 @@ package io.matriarch.etcdapi;
 
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Secret;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.dcs.Background;
 import io.matriarch.dcs.ReplicatedStore.Outcome;
 import io.matriarch.store.Bytes;
@@ -71,7 +72,7 @@ public final class EtcdAdapter implements AutoCloseable {
         this.listening = listening;
         this.threads = new NioEventLoopGroup(THREADS, new DefaultThreadFactory("etcd", true));
         this.connections = new DefaultChannelGroup(threads.next());
-        this.slow = new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+        this.slow = new WorkerPool(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
                 new DefaultThreadFactory("etcd-login", true));
         slow.allowCoreThreadTimeOut(true);
         this.gateway = new Once(this::gateway);

@@ -1,6 +1,8 @@
 package io.matriarch.rest;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
+import io.matriarch.config.WorkerPool;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,7 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -21,6 +24,7 @@ final class FairThreads implements AutoCloseable {
 
     private static final int SPARE = 2;
     private static final Reply TOO_MANY = Reply.text(503, "too many requests are in progress, try again later");
+    private static final Reply NO_THREAD = Reply.text(503, ThreadLimit.REFUSED);
 
     private final int shared;
     private final ThreadPoolExecutor threads;
@@ -35,9 +39,9 @@ final class FairThreads implements AutoCloseable {
     FairThreads(String name, int shared, int mostWaiting) {
         this.shared = shared;
         waiting = new FairSlots<>(mostWaiting);
-        threads = new ThreadPoolExecutor(shared + SPARE, shared + SPARE, 10, TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(), new OwnThread(name), new ThreadPoolExecutor.DiscardPolicy());
-        threads.allowCoreThreadTimeOut(true);
+        // startNext() limits the number of threads
+        threads = new WorkerPool(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new SynchronousQueue<>(),
+                new OwnThread(name), FairThreads::useSpareThread);
     }
 
     /** Queues a request. If the queue is full, the oldest request of the address that has the most gets 503. */
@@ -62,7 +66,18 @@ final class FairThreads implements AutoCloseable {
             }
             waiting.remove(next.client, next);
             running.add(next.client);
-            var unused = next.reply.completeAsync(() -> run(next), threads);
+            try {
+                var unused = next.reply.completeAsync(() -> run(next), threads);
+            } catch (RejectedExecutionException e) {
+                running.remove(next.client);
+                next.reply.complete(NO_THREAD);
+            }
+        }
+    }
+
+    private static void useSpareThread(Runnable request, ThreadPoolExecutor pool) {
+        if (!pool.isShutdown() && !new OwnThread("rest-request").tryExecute(request)) {
+            throw new RejectedExecutionException(ThreadLimit.REFUSED);
         }
     }
 

@@ -7,6 +7,7 @@ import io.javalin.http.servlet.JavalinServlet;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.ha.Tick;
 import io.matriarch.identity.MemberIdentity;
 import jakarta.servlet.Servlet;
@@ -379,7 +380,13 @@ public final class RestServer implements AutoCloseable {
     }
 
     static QueuedThreadPool connectionThreads() {
-        QueuedThreadPool threads = new QueuedThreadPool(CONNECTION_THREADS, 3, (int) IDLE.toMillis());
+        QueuedThreadPool threads = new QueuedThreadPool(CONNECTION_THREADS, 3, (int) IDLE.toMillis()) {
+            /** If it is refused, the job stays in the queue for the threads that run. */
+            @Override
+            protected void startThread() {
+                ThreadLimit.attempt(super::startThread);
+            }
+        };
         threads.setName("rest");
         threads.setReservedThreads(0);
         threads.setDaemon(true);

@@ -2,6 +2,7 @@ package io.matriarch.rest;
 
 import io.matriarch.cluster.RouteReport;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.NodeStatus;
 import java.net.InetAddress;
@@ -62,6 +63,10 @@ final class RoutePolls extends Handler.Wrapper {
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
         if (!("/" + NAME).equals(request.getHttpURI().getPath()) || !request.getMethod().equals("GET")) {
             return super.handle(request, response, callback);
+        }
+        if (!ThreadLimit.attempt(threads::prestartAllCoreThreads)) { // or changed() would fail in the HA loop
+            replies.send(Reply.text(503, ThreadLimit.REFUSED), response, callback);
+            return true;
         }
         ClientConnection connection = ClientConnection.of(request);
         Poll poll = new Poll(Query.parse(request.getHttpURI().getQuery()), connection.address(),

@@ -2,6 +2,7 @@ package io.matriarch.router;
 
 import io.matriarch.cluster.RouteReport;
 import io.matriarch.config.RouterConfig;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.dcs.Background;
 import io.matriarch.ha.Tick;
 import io.matriarch.loop.MemberCalls;
@@ -81,7 +82,7 @@ public final class MemberPolls implements AutoCloseable {
             Poll poll = polls.computeIfAbsent(api, Poll::new);
             poll.named = ticker.now();
             if (poll.thread.getState() == Thread.State.NEW) {
-                poll.thread.start();
+                ThreadLimit.attempt(poll.thread::start); // otherwise when the member is next named
             }
         });
     }

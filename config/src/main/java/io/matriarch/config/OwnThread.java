@@ -12,9 +12,17 @@ import java.util.concurrent.ThreadFactory;
 @Internal
 public record OwnThread(String name) implements Executor, ThreadFactory {
 
+    /** Never fails: at the {@link ThreadLimit}, the task waits for a thread as if that were slow. */
     @Override
     public void execute(Runnable task) {
-        newThread(task).start();
+        if (!tryExecute(task)) {
+            ThreadLimit.later(() -> execute(task));
+        }
+    }
+
+    /** Runs a task on a new thread or else on a spare one, and returns false if there is neither. */
+    public boolean tryExecute(Runnable task) {
+        return ThreadLimit.attempt(newThread(task)::start) || ThreadLimit.runOnSpare(task);
     }
 
     @Override

@@ -139,7 +139,7 @@ public final class ProgramRun {
      * @throws IOException      if the program cannot be started, or its output cannot be read
      */
     public Result run(Duration limit) throws IOException, InterruptedException {
-        Process process = builder.start();
+        Process process = ProcessStart.of(builder);
         long started = System.nanoTime();
         try {
             Future<Boolean> delivery = deliver(process.getOutputStream());

@@ -2,6 +2,8 @@ package io.matriarch.tls;
 
 import io.matriarch.config.CertificateRules;
 import io.matriarch.config.KeyFiles;
+import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +100,7 @@ public final class TlsIdentity implements AutoCloseable {
         Thread thread = new Thread(this::watch, "tls-" + name);
         thread.setDaemon(true);
         watch = thread;
-        thread.start();
+        ThreadLimit.retry(thread::start);
         return this;
     }
 
@@ -111,9 +113,7 @@ public final class TlsIdentity implements AutoCloseable {
 
     /** Does the first handshake of the process in the background, so that none that matters is the first. */
     public TlsIdentity rehearsed() {
-        Thread thread = new Thread(() -> Rehearsal.of(this), "tls-rehearsal");
-        thread.setDaemon(true);
-        thread.start();
+        new OwnThread("tls-rehearsal").execute(() -> Rehearsal.of(this));
         return this;
     }
 

@@ -14,6 +14,7 @@ import io.matriarch.config.Credentials;
 import io.matriarch.config.GuardMode;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.dcs.Background;
 import io.matriarch.dcs.StoreDcs;
 import io.matriarch.doctor.Finding;
@@ -62,7 +63,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -156,7 +156,8 @@ final class Agent {
         store.localState().ifPresent(loop::seeRenewals);
         EventJournal events = loop.journal().events();
         config.raft().flatMap(raft -> raft.selfAddr()).ifPresent(address -> events.stamp(JournalEvent.RAFT, address.toString()));
-        eventFile = config.raft().filter(raft -> raft.selfAddr().isPresent()).map(raft -> new EventFile(raft.dataDir(), ForkJoinPool.commonPool()));
+        eventFile = config.raft().filter(raft -> raft.selfAddr().isPresent())
+                .map(raft -> new EventFile(raft.dataDir(), new OwnThread("write-events")));
         eventFile.ifPresent(kept -> kept.keep(events));
         SharedJournal.share(events, dcs, new MemberName(config.name()));
         HostEvents host = new HostEvents(events, new MemberName(config.name()));
@@ -264,7 +265,8 @@ final class Agent {
         AtomicReference<Optional<Ready>> leaves = new AtomicReference<>(Optional.empty());
         Signals.onUser(() -> {
             if (restart.request()) { // the thread of the signals has to stay free
-                new Thread(() -> restart(restart, Optional.ofNullable(begun.getNow(null)), leaves), "restart").start();
+                new OwnThread("restart")
+                        .execute(() -> restart(restart, Optional.ofNullable(begun.getNow(null)), leaves));
             }
         });
         Agent agent;
@@ -398,7 +400,7 @@ final class Agent {
         }
         Thread closing = new Thread(this::close, "close");
         closing.setDaemon(true);
-        closing.start();
+        ThreadLimit.attempt(closing::start);
         try {
             closing.join(CLOSING.toMillis());
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -34,7 +35,8 @@ final class DetachedOutput extends OutputStream {
     DetachedOutput(PrintStream destination, Duration timeout, int capacity) {
         this.destination = destination;
         this.timeout = timeout;
-        this.writer = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(capacity), new OwnThread("standard-error"));
+        this.writer = new WorkerPool(1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(capacity),
+                new OwnThread("standard-error"));
     }
 
     /** Detaches the standard error of this process. */

@@ -2,6 +2,8 @@ package io.matriarch.agent;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.matriarch.config.HostAddresses;
+import io.matriarch.config.ThreadDeaths;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.tools.MatriarchCommand;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,12 +16,18 @@ import picocli.CommandLine;
 /** Where the process begins: {@code agent}, {@code witness} and the commands of the tools. */
 public final class Main {
 
+    private static final Set<String> SERVERS = Set.of("agent", "witness", "router", EtcdCommand.VERB);
+
     private Main() {
     }
 
     public static void main(String[] arguments) {
         PatroniLog.use();
         HostAddresses.shortenJavaCache();
+        if (arguments.length > 0 && SERVERS.contains(arguments[0])) {
+            ThreadDeaths.watch(() -> Runtime.getRuntime().halt(AgentLog.end(1)));
+            ThreadLimit.prepare();
+        }
         if (arguments.length > 0 && arguments[0].equals(EtcdCommand.VERB)) {
             System.exit(EtcdCommand.run(List.of(arguments).subList(1, arguments.length)));
         }

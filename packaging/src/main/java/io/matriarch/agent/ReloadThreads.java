@@ -1,6 +1,7 @@
 package io.matriarch.agent;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +32,11 @@ final class ReloadThreads {
         }
         Thread thread = new OwnThread("reload").newThread(reload);
         thread.setUncaughtExceptionHandler((failed, e) -> LOG.error("The configuration was not reloaded", e));
+        if (!ThreadLimit.attempt(thread::start)) {
+            LOG.error("The configuration was not reloaded: {}, and reload again", ThreadLimit.REFUSED);
+            return false;
+        }
         running.add(thread);
-        thread.start();
         try {
             thread.join(patience.toMillis());
         } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package io.matriarch.agent;
 import io.matriarch.config.ConfigException;
 import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ProcessStart;
 import io.matriarch.config.RestApiConfig;
 import io.matriarch.ha.RestartGrace;
 import io.matriarch.ha.Tick;
@@ -76,7 +77,7 @@ final class StandIn {
             command.set(verb, VERB);
             ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
             builder.environment().keySet().removeAll(Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID"));
-            StandIn started = new StandIn(builder.start(), note(dataDirectory));
+            StandIn started = new StandIn(ProcessStart.of(builder), note(dataDirectory));
             return started.isReadyWithin(TO_START, stillWaiting) ? Optional.of(started) : Optional.empty();
         } catch (IOException e) {
             LOG.warn("health checks fail until the next agent answers: {}", e.getMessage());

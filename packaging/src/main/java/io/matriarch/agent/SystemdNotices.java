@@ -1,5 +1,6 @@
 package io.matriarch.agent;
 
+import io.matriarch.config.ProcessStart;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,8 @@ final class SystemdNotices {
         }
         try {
             if (!Epoll.isAvailable()) {
-                new ProcessBuilder(Stream.concat(Stream.of("systemd-notify"), words.lines()).toList()).inheritIO().start();
+                ProcessStart.of(new ProcessBuilder(Stream.concat(Stream.of("systemd-notify"), words.lines()).toList())
+                        .inheritIO());
                 return;
             }
             Socket out = Socket.newSocketDomainDgram();

@@ -59,6 +59,9 @@ public enum Check {
     STALL_LEASE,
     /** Hint: The agent is starved of CPU. Warning: Its leader lease is limited to less than it needs. */
     CPU_STARVED,
+    /** Critical: The agent can start no thread, as at the [limit on processes](failures.md#the-limit-on-processes). */
+    @Internal
+    PROCESS_LIMIT,
     /**
      * Warning: {@code ttl} is less than {@code loop_wait + 2 * retry_timeout}. The agents then use shorter intervals.
      */

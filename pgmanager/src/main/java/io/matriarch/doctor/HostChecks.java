@@ -6,6 +6,7 @@ import io.matriarch.ha.Stalls;
 import io.matriarch.platform.Pod.Chore;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,6 +24,7 @@ final class HostChecks {
     }
 
     static void look(ClusterFacts cluster, Findings found) {
+        cluster.members().forEach((name, facts) -> processLimit(name, facts, found));
         cluster.each(MemberFacts::host, (name, host) -> {
             host.rivals().forEach(unit -> found.add(Check.POSTGRES_TWICE, Severity.CRITICAL, name,
                     unit + " also starts a server on this member's data directory or port: after a reboot, that server may be a second primary.",
@@ -46,6 +48,17 @@ final class HostChecks {
             }
             server(cluster, name).ifPresent(server -> memory(name, host, server, found));
         });
+    }
+
+    private static void processLimit(MemberName name, MemberFacts facts, Findings found) {
+        if (facts.lacksThreads()) {
+            found.add(Check.PROCESS_LIMIT, Severity.CRITICAL, name, "The agent can start no thread: the limit on"
+                    + " processes is reached, or memory is short. New connections to PostgreSQL may fail too.",
+                    Remedy.of("Close connections to PostgreSQL, or raise the limit (LimitNPROC, TasksMax or the"
+                            + " container's pids limit) well above max_connections")
+                            .inPod(Chore.ON_NODE, "Close connections to PostgreSQL, or raise the kubelet's"
+                                    + " podPidsLimit well above max_connections").on(name));
+        }
     }
 
     private static void service(MemberName name, HostFacts host, Findings found) {

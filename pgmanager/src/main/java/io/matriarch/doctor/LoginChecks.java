@@ -71,7 +71,9 @@ final class LoginChecks {
         cluster.each(MemberFacts::mesh, (name, mesh) -> {
             for (Link link : mesh.links()) {
                 MemberName target = new MemberName(link.member());
-                if (MeshChecks.listens(cluster, target) && link.postgres().isEmpty()) {
+                boolean cannotFork = cluster.members().containsKey(target)
+                        && cluster.members().get(target).lacksThreads();
+                if (MeshChecks.listens(cluster, target) && link.postgres().isEmpty() && !cannotFork) {
                     all.add(new Refusal(name, target, MeshChecks.REPLICATION, link.replication(),
                             link.replicationState()));
                     all.add(new Refusal(name, target, MeshChecks.rewindUser(cluster, name), link.rewind(),

@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.config.Internal;
 import io.matriarch.cluster.ForeignAnswer;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,10 @@ public record MemberFacts(String program, Optional<ServerFacts> server, Optional
                           Optional<ProbeFacts> probes, Map<String, String> unknown, List<ForeignAnswer> foreign,
                           InstallationFacts installation) {
 
+    /** The key in {@code unknown} while the agent can start no threads, which each examination needs. */
+    @Internal
+    public static final String NO_THREADS = "threads";
+
     public MemberFacts {
         unknown = Map.copyOf(unknown);
         foreign = List.copyOf(foreign);
@@ -42,6 +47,10 @@ public record MemberFacts(String program, Optional<ServerFacts> server, Optional
             Optional<HostFacts> host, Optional<PeerFacts> peer, Optional<AgentFacts> agent, Optional<MeshFacts> mesh,
             Optional<BackupFacts> backups, Optional<ProbeFacts> probes, Map<String, String> unknown) {
         this(program, server, disks, host, peer, agent, mesh, backups, probes, unknown, List.of());
+    }
+
+    boolean lacksThreads() {
+        return unknown.containsKey(NO_THREADS);
     }
 
     /** Returns what a client without credentials may see: {@link PublicFacts}, and the installation. */

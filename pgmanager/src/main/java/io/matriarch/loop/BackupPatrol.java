@@ -2,6 +2,7 @@ package io.matriarch.loop;
 
 import io.matriarch.cluster.BackupChains;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.ha.Tick;
 import io.matriarch.postgres.BackupFiles;
 import io.matriarch.postgres.BackupFiles.Depth;
@@ -73,7 +74,7 @@ final class BackupPatrol implements AutoCloseable {
     private void start(Work work) {
         if (!thread.isAlive()) {
             thread = new OwnThread("backup-patrol").newThread(() -> attempt(work));
-            thread.start();
+            ThreadLimit.attempt(thread::start);
         }
     }
 

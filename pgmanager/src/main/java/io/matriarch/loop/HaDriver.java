@@ -1,5 +1,6 @@
 package io.matriarch.loop;
 
+import io.matriarch.config.ThreadDeaths;
 import io.matriarch.ha.Effect;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The threads of a production agent: one runs the loop, another renews leases, so that a slow tick cannot cost the
  * lock, and a third watches the other members. Wakes that come close together cause one tick.
+ * They survive an exception and a refused thread; any other error ends the process.
  */
 public final class HaDriver implements AutoCloseable {
 
@@ -38,10 +40,10 @@ public final class HaDriver implements AutoCloseable {
         this.onExit = onExit;
         this.loopAlarm = new Alarm(ticker);
         this.keeperAlarm = new Alarm(ticker);
-        this.loopThread = new Thread(this::runLoop, "ha-loop");
-        this.keeperThread = new Thread(this::runKeeper, "leader-lock-keeper");
+        this.loopThread = ThreadDeaths.vital(new Thread(this::runLoop, "ha-loop"));
+        this.keeperThread = ThreadDeaths.vital(new Thread(this::runKeeper, "leader-lock-keeper"));
         this.peerAlarm = new Alarm(ticker);
-        this.peerThread = new Thread(this::runPeers, "peer-watch");
+        this.peerThread = ThreadDeaths.vital(new Thread(this::runPeers, "peer-watch"));
         peerThread.setDaemon(true);
         keeperThread.setDaemon(true);
         keeperThread.setPriority(Thread.MAX_PRIORITY);
@@ -83,7 +85,7 @@ public final class HaDriver implements AutoCloseable {
             Tick next;
             try {
                 next = loop.tick();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 LOG.error("Unexpected exception raised, please report it as a BUG", e);
                 next = ticker.now().plus(AFTER_A_BUG);
             }
@@ -101,7 +103,7 @@ public final class HaDriver implements AutoCloseable {
             Tick next;
             try {
                 next = keeper.poll(ticker.now());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 LOG.error("Unexpected exception raised, please report it as a BUG", e);
                 next = ticker.now().plus(COALESCED.multipliedBy(20));
             }
@@ -116,7 +118,7 @@ public final class HaDriver implements AutoCloseable {
             try {
                 next = loop.watchPeers(ticker.now());
                 pauses.check();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 LOG.error("Unexpected exception raised, please report it as a BUG", e);
                 next = ticker.now().plus(AFTER_A_BUG);
             }

@@ -6,6 +6,7 @@ import io.matriarch.config.Credentials;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.Secret;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.Contacts.Probes;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
@@ -63,7 +64,7 @@ public final class HttpPeerProbe implements PeerProbe {
     private volatile Optional<Credentials> login = Optional.empty();
     /** Of the loop's thread alone, as {@link #cut} is. */
     private VoteRound round = new VoteRound(null);
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 10, TimeUnit.SECONDS,
+    private final ThreadPoolExecutor threads = new WorkerPool(0, MOST_THREADS, 10, TimeUnit.SECONDS,
             new SynchronousQueue<>(), new OwnThread("peer-probe"));
 
     /** @param tls for members whose URL begins with {@code https}; asked for only then */

@@ -3,6 +3,7 @@ package io.matriarch.loop;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.Credentials;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.identity.MemberIdentity;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -35,8 +36,8 @@ public final class MemberCalls implements AutoCloseable {
     /** The URLs of the members that have answered 401. No other member is sent the password. */
     private final Set<String> challenging = ConcurrentHashMap.newKeySet();
     private volatile Optional<Credentials> credentials = Optional.empty();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(),
-            new OwnThread("member-calls"));
+    private final ThreadPoolExecutor threads = new WorkerPool(0, MOST_THREADS, 10, TimeUnit.SECONDS,
+            new SynchronousQueue<>(), new OwnThread("member-calls"));
 
     /** @param tls for members whose URL begins with {@code https}; asked for only then */
     public MemberCalls(Ticker ticker, Supplier<SSLSocketFactory> tls) {

@@ -5,6 +5,7 @@ import io.matriarch.cluster.RecordJson;
 import io.matriarch.config.EventNames;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.lost.KeptWal.Gap;
 import io.matriarch.lost.KeptWal.Manifest;
 import io.matriarch.removal.DataEvents;
@@ -84,7 +85,11 @@ public final class LostWalKeeper implements AutoCloseable {
     }
 
     /** Begins to report and to remove, unless it has begun. */
-    public synchronized void start() {
+    public void start() {
+        ThreadLimit.retry(this::startOnce);
+    }
+
+    private synchronized void startOnce() {
         if (thread.getState() == Thread.State.NEW) {
             thread.start();
         }

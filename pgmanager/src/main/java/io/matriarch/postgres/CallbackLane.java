@@ -1,7 +1,9 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ProcessStart;
 import io.matriarch.config.Redaction;
+import io.matriarch.config.ThreadLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -68,7 +70,7 @@ final class CallbackLane implements AutoCloseable {
         pendingHook = hook;
         if (!begun) {
             begun = true;
-            new OwnThread(name).execute(this::work);
+            ThreadLimit.retry(new OwnThread(name).newThread(this::work)::start);
         }
         notifyAll();
     }
@@ -154,7 +156,7 @@ final class CallbackLane implements AutoCloseable {
         if (started == null) {
             return;
         }
-        started.onExit().thenRun(this::tell);
+        var unused = started.onExit().whenComplete((process, threadRefused) -> tell());
         if (outlasts(started::isAlive, overdue)) {
             results.failed(takenHook, "was still running after " + overdue.toSeconds() + " s", errors.tail());
         }
@@ -193,7 +195,7 @@ final class CallbackLane implements AutoCloseable {
                 .redirectError(errors.open(this::tell));
         Process started = null;
         try {
-            started = builder.start();
+            started = ProcessStart.of(builder);
         } catch (IOException e) {
             LOG.error("Failed to execute {}: {}", shown(words), e.getMessage());
             results.notStarted(takenHook, e);

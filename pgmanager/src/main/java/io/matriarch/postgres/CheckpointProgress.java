@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ThreadLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,10 @@ public final class CheckpointProgress {
         });
         Thread thread = new Thread(checkpoint, "checkpoint-before-stop");
         thread.setDaemon(true);
-        thread.start();
+        if (!ThreadLimit.attempt(thread::start)) {
+            LOG.warn("the checkpoint before the stop is left out: {}", ThreadLimit.REFUSED);
+            return;
+        }
         try {
             while (!checkpoint.isDone() && !isStalled()) {
                 thread.join(POLL.toMillis());

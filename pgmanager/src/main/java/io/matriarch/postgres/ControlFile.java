@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.Internal;
+import io.matriarch.config.OwnThread;
 import io.matriarch.ha.ControlData;
 import io.matriarch.removal.Removals;
 import java.io.IOException;
@@ -105,16 +106,14 @@ public final class ControlFile {
             LOG.info("cannot copy {}: {}", file, e.toString());
             return;
         }
-        Thread thread = new Thread(() -> {
+        new OwnThread("control-file-after-crash").execute(() -> {
             ask(copy).ifPresent(text -> LOG.info("pg_controldata:\n{}", text.strip()));
             try {
                 Removals.scratch(copy);
             } catch (IOException e) {
                 LOG.info("cannot remove {}: {}", copy, e.toString());
             }
-        }, "control-file-after-crash");
-        thread.setDaemon(true);
-        thread.start();
+        });
     }
 
     /** Understands the output of pg_controldata of PostgreSQL 13 and later; empty when it is not such. */

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ProcessStart;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class ErrorRelay {
         builder.environment().keySet().removeIf(name -> !name.equals("PATH"));
         builder.environment().merge("PATH", "/usr/bin:/bin", (own, usual) -> usual + ":" + own);
         try {
-            Process started = builder.start();
+            Process started = ProcessStart.of(builder);
             relay = Optional.of(started);
             reading = true;
             new OwnThread("callback-errors").execute(() -> read(started, onEnd));

@@ -1,11 +1,10 @@
 package io.matriarch.postgres;
 
-import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +15,7 @@ final class ExitWatch implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 100;
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("postgres-exit"));
+    private final ExecutorService thread = WorkerPool.fixed(1, "postgres-exit");
     private final Watched adopted = new Watched();
     private final Watched checkpointer = new Watched();
     private ProcessTable.Identity parentOfCheckpointer;
@@ -30,7 +29,7 @@ final class ExitWatch implements AutoCloseable {
         synchronized (this) {
             adopted.clear();
         }
-        child.onExit().thenRun(this::tell);
+        var unused = child.onExit().whenComplete((process, threadRefused) -> tell());
     }
 
     synchronized void watchAdopted(ProcessTable.Identity postmaster) {

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Revision;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.WatchdogConfig;
 import io.matriarch.doctor.SuspensionObstacle;
 import io.matriarch.ha.GuardState;
@@ -99,10 +100,9 @@ final class Guard implements AutoCloseable {
 
     /** An agent that was frozen hears of a kill late, so the time is taken from the log. Its disk may hang, hence the thread. */
     private void killed(GuardKill heard) {
-        Thread report = new Thread(() -> kills.accept(log.lastKill()
-                .filter(logged -> logged.epoch() == heard.epoch() && logged.incarnation() == heard.incarnation()).orElse(heard)), "guard-kill");
-        report.setDaemon(true);
-        report.start();
+        new OwnThread("guard-kill").execute(() -> kills.accept(log.lastKill()
+                .filter(logged -> logged.epoch() == heard.epoch() && logged.incarnation() == heard.incarnation())
+                .orElse(heard)));
     }
 
     void feed(LeaderLock lock, Tick deadline) {
@@ -359,7 +359,7 @@ final class Guard implements AutoCloseable {
             if (answer.isEmpty()) {
                 process.destroyForcibly();
             } else {
-                process.onExit().thenRun(ended);
+                var unused = process.onExit().whenComplete((guard, threadRefused) -> ended.run());
             }
             return answer.filter(a -> a.answers(order.epoch(), order.incarnation()));
         } catch (IOException e) {

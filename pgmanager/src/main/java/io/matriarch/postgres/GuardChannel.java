@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.GuardKill;
+import io.matriarch.config.ThreadLimit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -53,7 +54,7 @@ final class GuardChannel implements AutoCloseable {
     private static Thread thread(String name, Runnable work) {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
-        thread.start();
+        ThreadLimit.retry(thread::start);
         return thread;
     }
 

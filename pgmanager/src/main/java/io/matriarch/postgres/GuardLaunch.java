@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProcessStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class GuardLaunch {
                 .redirectInput(Path.of("/dev/null").toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile()));
         Programs.cleanEnvironment(builder.environment());
-        return builder.start();
+        return ProcessStart.of(builder);
     }
 
     /** The words that start a server under a guard. */

@@ -49,7 +49,7 @@ final class LocalWalStreams implements WalStreams {
             if (!ProcessHandle.of(Long.parseLong(idle.get())).map(ProcessHandle::destroy).orElse(true)) {
                 return false;
             }
-            new OwnThread("wal-reconnect").newThread(() -> nudgeUntilReplaced(idle)).start();
+            new OwnThread("wal-reconnect").execute(() -> nudgeUntilReplaced(idle));
             return true;
         } catch (SQLException e) {
             LOG.info("cannot check the WAL receiver, so it keeps its connection: {}", e.getMessage());

@@ -1,7 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.Lsn;
-import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.SlotStep;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +33,7 @@ final class LogicalSlotSteps implements AutoCloseable {
             + " WHERE application_name = '" + APPLICATION + "' AND usename = current_user";
 
     private final LocalSql sql;
-    private final ExecutorService sessions = Executors.newFixedThreadPool(SESSIONS, new OwnThread("logical-slots"));
+    private final ExecutorService sessions = WorkerPool.fixed(SESSIONS, "logical-slots");
     /** The latest step of each slot that has its turn, or waits for it. */
     private final Map<String, SlotStep> due = new HashMap<>();
 

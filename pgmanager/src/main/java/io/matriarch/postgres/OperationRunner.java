@@ -1,11 +1,14 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.ha.LongTaskStatus;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -29,7 +32,7 @@ public final class OperationRunner {
         String run(Work work) throws OperationFailedException;
     }
 
-    private record Running(Work work, Thread thread, CountDownLatch over) {
+    private record Running(Work work, CompletableFuture<Thread> thread, CountDownLatch over) {
     }
 
     /** @param ended called on the operation's thread when it is over */
@@ -44,16 +47,19 @@ public final class OperationRunner {
             return false;
         }
         Work work = new Work(operation, now, permit);
-        CountDownLatch over = new CountDownLatch(1);
-        Thread thread = new Thread(() -> run(work, over), "postgres-operation");
-        thread.setDaemon(true);
-        running = new Running(work, thread, over);
+        Running begun = new Running(work, new CompletableFuture<>(), new CountDownLatch(1));
+        if (!new OwnThread("postgres-operation").tryExecute(() -> run(begun))) {
+            LOG.error("cannot begin {}: {}", operation.label(), ThreadLimit.REFUSED);
+            return false;
+        }
+        running = begun;
         last = new LongTaskStatus(operation, now, Optional.empty());
-        thread.start();
         return true;
     }
 
-    private void run(Work work, CountDownLatch over) {
+    private void run(Running begun) {
+        Work work = begun.work;
+        begun.thread.complete(Thread.currentThread());
         LongTaskStatus.Outcome outcome;
         try {
             outcome = new LongTaskStatus.Outcome(true, steps.run(work), work.result());
@@ -69,7 +75,7 @@ public final class OperationRunner {
             running = null;
             last = new LongTaskStatus(work.operation(), work.begun(), Optional.of(outcome));
         }
-        over.countDown();
+        begun.over.countDown();
         ended.run();
     }
 
@@ -97,13 +103,20 @@ public final class OperationRunner {
             return;
         }
         current.work.cancel();
-        current.thread.interrupt();
+        var unused = current.thread.thenAccept(thread -> interrupt(current, thread));
         try {
             if (!current.over.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("{} did not stop within {} ms of its cancellation", current.work.operation().label(), timeout.toMillis());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A spare thread goes on with other work after the operation. */
+    private synchronized void interrupt(Running cancelled, Thread thread) {
+        if (cancelled.equals(running)) {
+            thread.interrupt();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.ThreadLimit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -48,7 +49,9 @@ final class PostmasterProbe implements AutoCloseable {
         if (known.connection().isEmpty()) {
             Thread connection = new Thread(this::connect, "postmaster-probe");
             connection.setDaemon(true);
-            connection.start();
+            if (!ThreadLimit.attempt(connection::start)) {
+                return Duration.ZERO; // without a connection, the postmaster has no reason to wake up
+            }
             suspicion = Optional.of(new Suspicion(known.postmaster(), known.switches(), known.since(), Optional.of(connection)));
         }
         return Duration.ofNanos(now - known.since());

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.OwnThread;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -106,9 +107,7 @@ final class ReloadCheck {
             List<String> arguments = trialArguments(parts.dataDirectory(), parts.files());
             Duration limit = Duration.ofSeconds(settings.get().tools().pgCtlTimeoutSeconds());
             trial = new FutureTask<>(() -> parts.programs().run("postgres", arguments, Map.of(), limit));
-            Thread thread = new Thread(trial, "postgres-reload-check");
-            thread.setDaemon(true);
-            thread.start();
+            new OwnThread("postgres-reload-check").execute(trial);
         }
         try {
             return trial.get(timeout.toNanos(), TimeUnit.NANOSECONDS);

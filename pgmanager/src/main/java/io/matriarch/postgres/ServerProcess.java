@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProcessStart;
 import io.matriarch.ha.Operation.StopMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,7 +150,7 @@ public final class ServerProcess implements AutoCloseable {
                 // no process of the data directory is left
                 builder.environment().putAll(dataDirectory.pidFile().stalePid());
                 logStart = log.prepare();
-                child = builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile())).start();
+                child = ProcessStart.of(builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile())));
                 meantToRun = true;
             } catch (IOException e) {
                 throw new OperationFailedException("cannot start postgres: " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.ProcessStart;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -79,7 +80,7 @@ final class SignalShell implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(SHELL.toString(), "-c", REQUESTS).directory(Path.of("/").toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         Programs.cleanEnvironment(builder.environment());
-        shell = builder.start();
+        shell = ProcessStart.of(builder);
         requests = shell.outputWriter(StandardCharsets.US_ASCII);
         answers = new BufferedReader(new InputStreamReader(shell.getInputStream(), StandardCharsets.US_ASCII));
     }

@@ -2,7 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.CatalogText;
 import io.matriarch.config.EventNames;
-import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.removal.DataEvents;
 import java.sql.Connection;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,7 +36,7 @@ final class Slots implements AutoCloseable {
     private final LocalSql sql;
     private final SlotProofs proofs;
     private final LogicalSlotSteps logical;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("replication-slots"));
+    private final ExecutorService thread = WorkerPool.fixed(1, "replication-slots");
     private final AtomicReference<Object> configured = new AtomicReference<>();
     private Future<Boolean> last;
 

@@ -4,6 +4,7 @@ import io.matriarch.cluster.PostgresState;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.ha.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -313,7 +314,7 @@ public final class Starter {
             }
         }, "checkpoint-after-promote");
         thread.setDaemon(true);
-        thread.start();
+        ThreadLimit.retry(thread::start);
     }
 
     boolean isInRecovery() throws OperationFailedException {

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ProcessStart;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class StreamedOutput {
     /** Returns what the reader returns, but only if the program succeeds. An interrupt kills it. */
     public <T> T run(ProcessBuilder program, Reader<T> reader, Complaint complaint)
             throws IOException, InterruptedException {
-        Process process = program.start();
+        Process process = ProcessStart.of(program);
         try {
             Future<byte[]> errors = start(() -> drain(process.getErrorStream(), all -> all.readNBytes(BUFFER)));
             Future<T> value = start(() -> drain(watched(process), reader));

@@ -1,6 +1,6 @@
 package io.matriarch.postgres;
 
-import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.VolumeState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -45,7 +44,7 @@ final class VolumeProbe implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Path dataDir;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(new OwnThread("volume-probe"));
+    private final ExecutorService thread = WorkerPool.fixed(1, "volume-probe");
     /** Only the probe's thread uses the files. */
     private final List<FileChannel> files = new ArrayList<>();
     private final List<FileStore> stores = new ArrayList<>();

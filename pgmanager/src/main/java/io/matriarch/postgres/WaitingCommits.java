@@ -1,12 +1,10 @@
 package io.matriarch.postgres;
 
-import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.PostgresStatus;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +21,8 @@ final class WaitingCommits implements AutoCloseable {
             "SELECT txid_current() WHERE EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep')";
 
     private final LocalSql sql;
-    private final ThreadPoolExecutor background = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(1), new OwnThread("waiting-commits"), new ThreadPoolExecutor.DiscardPolicy());
+    private final ThreadPoolExecutor background = WorkerPool.occasional("waiting-commits", 60, 1,
+            new ThreadPoolExecutor.DiscardPolicy());
     private String names = "";
 
     WaitingCommits(LocalSql sql) {

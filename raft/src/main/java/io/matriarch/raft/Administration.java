@@ -79,7 +79,7 @@ final class Administration {
 
     private CompletableFuture<ChangeReport> onItsOwnThread(GroupChange change, ChangeReport plan) {
         CompletableFuture<ChangeReport> answer = new CompletableFuture<>();
-        Thread thread = new Thread(() -> {
+        new OwnThread("raft-change").execute(() -> {
             ChangeReport report;
             try {
                 LOG.info("Raft group '{}': an operator requested to {}.", group, change.describe());
@@ -92,9 +92,7 @@ final class Administration {
             }
             LOG.info("Raft group '{}': {}.", group, report.isRefused() ? report.refusal() : report.outcome());
             answer.complete(report);
-        }, "raft-change");
-        thread.setDaemon(true);
-        thread.start();
+        });
         return answer;
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.raft;
 import io.matriarch.config.HostAddresses;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadDeaths;
 import io.matriarch.raft.PeerTimers.Timer;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +53,7 @@ final class ContactWatch implements AutoCloseable {
     void start(Runnable whenStalled) {
         stepDown = whenStalled;
         paths.onReturn(returned::add);
-        new OwnThread("raft-contact").execute(this::run);
+        ThreadDeaths.vital(new OwnThread("raft-contact").newThread(this::run)).start();
     }
 
     private void run() {
@@ -85,7 +86,7 @@ final class ContactWatch implements AutoCloseable {
             keepAddressesFresh();
             act(division, timers.next(look(division)));
             return division.getInfo().isLeader() ? watchFollowers(division) : watchLeader(division);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             if (!closed && division.getInfo().isAlive()) {
                 LOG.warn("Failed to check the contact with the Raft peers; retrying.", e);
             }

@@ -3,6 +3,7 @@ package io.matriarch.raft;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.config.ThreadDeaths;
 import io.matriarch.raft.PeerTimers.Timer;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +77,7 @@ final class Formation implements AutoCloseable {
         if (isSettled()) {
             return;
         }
-        new OwnThread("raft-formation").execute(this::run);
+        ThreadDeaths.vital(new OwnThread("raft-formation").newThread(this::run)).start();
     }
 
     private boolean isSettled() {
@@ -201,7 +202,7 @@ final class Formation implements AutoCloseable {
                 // only a shutdown of the whole process interrupts this thread
                 Thread.currentThread().interrupt();
                 return;
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | OutOfMemoryError e) {
                 LOG.error("Forming the Raft group failed; retrying: {}", e.toString(), e);
             }
         }

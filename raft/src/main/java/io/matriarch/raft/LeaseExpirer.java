@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadDeaths;
 import io.matriarch.store.Command;
 import io.matriarch.store.LeaseTerms;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class LeaseExpirer implements AutoCloseable {
     }
 
     void start() {
-        new OwnThread("raft-leases").execute(this::run);
+        ThreadDeaths.vital(new OwnThread("raft-leases").newThread(this::run)).start();
     }
 
     /** Looks again at once, as after becoming Raft leader. */

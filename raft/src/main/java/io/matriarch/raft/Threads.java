@@ -1,5 +1,6 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.WorkerPool;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -7,7 +8,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -62,7 +62,7 @@ final class Threads implements AutoCloseable {
         timer.scheduleWithFixedDelay(() -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 if (timer.isShutdown()) {
                     LOG.debug("Did not {}: stopping", what, e);
                 } else {
@@ -117,7 +117,7 @@ final class Threads implements AutoCloseable {
     }
 
     private static ExecutorService pool(String name, int size, int queue) {
-        return new ThreadPoolExecutor(size, size, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(queue), named(name));
+        return new WorkerPool(size, size, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(queue), named(name));
     }
 
     private static ThreadFactory named(String name) {

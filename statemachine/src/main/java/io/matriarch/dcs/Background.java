@@ -1,14 +1,13 @@
 package io.matriarch.dcs;
 
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
@@ -38,22 +37,25 @@ public final class Background {
      * @return ends it when closed
      */
     public static Repetition repeat(Logger log, String what, Duration pause, Runnable task) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new OwnThread(what.replace(' ', '-')));
-        ScheduledFuture<?> repetition = timer.scheduleWithFixedDelay(() -> {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, new OwnThread(what.replace(' ', '-')));
+        Runnable round = () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 if (timer.isShutdown()) {
                     log.debug("Did not {}: stopping", what, e);
                 } else {
                     tell(log, what, e);
                 }
             }
-        }, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
-        return () -> {
-            timer.shutdown(); // first, so that the interrupted task sees it
-            repetition.cancel(true);
         };
+        ThreadLimit.retry(() -> {
+            if (timer.prestartCoreThread()) { // false once it is closed
+                var unused = timer.scheduleWithFixedDelay(round, pause.toNanos(), pause.toNanos(),
+                        TimeUnit.NANOSECONDS);
+            }
+        });
+        return timer::shutdownNow;
     }
 
     /** Work that is done again and again. */

@@ -3,6 +3,7 @@ package io.matriarch.rest.console;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.loop.MemberCalls;
 import io.matriarch.rest.Console;
 import io.matriarch.rest.Console.Answer;
@@ -98,7 +99,9 @@ final class LiveActions {
         if (progress.isEmpty()) {
             return refused(503, "too many actions are in progress");
         }
-        new OwnThread("console-action").execute(() -> run(action, now, operator, progress.get()));
+        if (!new OwnThread("console-action").tryExecute(() -> run(action, now, operator, progress.get()))) {
+            progress.get().end(false, "Nothing was done: " + ThreadLimit.REFUSED + ".");
+        }
         return answer(202, Map.of("id", id));
     }
 

@@ -8,8 +8,8 @@ import io.matriarch.cluster.Member;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.TimelineHistory;
-import io.matriarch.config.OwnThread;
 import io.matriarch.config.RestApiConfig;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.dcs.Background;
 import io.matriarch.doctor.Finding;
 import io.matriarch.ha.TaskProgress;
@@ -34,11 +34,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +68,7 @@ public final class LiveConsole implements Console, AutoCloseable {
     private final LiveMetrics metrics;
     private final LiveSubscribers subscribers = new LiveSubscribers();
     /** Pages that open and close faster than they are greeted must pile up neither threads nor tasks. */
-    private final Executor greeter = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(LiveSubscribers.MOST), new OwnThread("greet-a-page"),
+    private final Executor greeter = WorkerPool.occasional("greet-a-page", 1, LiveSubscribers.MOST,
             new ThreadPoolExecutor.DiscardOldestPolicy());
     private final Curves curves = new Curves();
     private final Background.Repetition samples;

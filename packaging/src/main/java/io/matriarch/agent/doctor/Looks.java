@@ -2,13 +2,16 @@ package io.matriarch.agent.doctor;
 
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +29,8 @@ final class Looks implements AutoCloseable {
     private static final int MOST_THREADS = 64;
 
     private final Map<String, Future<?>> begun = new ConcurrentHashMap<>();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(0, MOST_THREADS, 5, TimeUnit.SECONDS, new SynchronousQueue<>(),
-            new OwnThread("doctor"), new ThreadPoolExecutor.AbortPolicy());
+    private final ThreadPoolExecutor threads = new WorkerPool(0, MOST_THREADS, 5, TimeUnit.SECONDS,
+            new SynchronousQueue<>(), new OwnThread("doctor"));
 
     /** A look under way. */
     record Look<T>(String name, Future<T> result, long begun) {
@@ -62,8 +65,16 @@ final class Looks implements AutoCloseable {
     /** Begins one, or returns the one of this name that has not ended yet. */
     @SuppressWarnings("unchecked")
     <T> Look<T> begin(String name, Callable<T> look) {
-        Future<?> result = begun.compute(name, (n, last) -> last == null || last.isDone() ? threads.submit(look) : last);
+        Future<?> result = begun.compute(name, (n, last) -> last == null || last.isDone() ? submit(look) : last);
         return new Look<>(name, (Future<T>) result, System.nanoTime());
+    }
+
+    private Future<?> submit(Callable<?> look) {
+        try {
+            return threads.submit(look);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(new IllegalStateException("no thread is free for it", e));
+        }
     }
 
     @Override

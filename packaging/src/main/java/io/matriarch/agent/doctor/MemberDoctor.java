@@ -7,6 +7,7 @@ import io.matriarch.cluster.MemberName;
 import io.matriarch.config.AgentConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.dcs.Background;
 import io.matriarch.doctor.AbsentVolumes;
 import io.matriarch.doctor.BackupFacts;
@@ -267,8 +268,11 @@ public final class MemberDoctor implements AutoCloseable {
         Optional<Looks.Look<Optional<BackupFacts>>> kept = local.filter(postgres -> everything && leads && view.filter(BackupStatus::isManaged).isEmpty())
                 .map(postgres -> looks.begin("backups", () -> postgres.facts().backups()));
         Map<String, String> unknown = new TreeMap<>();
+        if (ThreadLimit.isReached()) {
+            unknown.put(MemberFacts.NO_THREADS, ThreadLimit.REFUSED);
+        }
         Map<String, String> late = new TreeMap<>();
-        String unwritable = absent.isPresent() ? ""
+        String unwritable = absent.isPresent() || unknown.containsKey(MemberFacts.NO_THREADS) ? ""
                 : written.await(PATIENCE, late).orElseGet(() -> late.get(written.name()));
         InstallationFacts installed = status.flatMap(NodeStatus::cluster)
                 .map(known -> installation(now, known, server, unknown)).orElse(InstallationFacts.NONE);

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.backup;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.postgres.OperationFailedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,7 +42,9 @@ record WatchedCopy(Path directory, Duration interval) {
         FutureTask<Void> task = new FutureTask<>(copy);
         Thread thread = new Thread(task, "watched-copy");
         thread.setDaemon(true);
-        thread.start();
+        if (!ThreadLimit.attempt(thread::start)) {
+            throw new OperationFailedException(ThreadLimit.REFUSED);
+        }
         try {
             while (!isDone(task, interval)) {
                 check.verify();

@@ -2,6 +2,7 @@ package io.matriarch.postgres.copy;
 
 import io.matriarch.config.Credentials;
 import io.matriarch.config.Internal;
+import io.matriarch.config.ProcessStart;
 import io.matriarch.config.Redaction;
 import io.matriarch.postgres.Connections;
 import io.matriarch.postgres.ControlFile;
@@ -143,8 +144,8 @@ public final class PrivateServer {
         }
         options.forEach((name, value) -> arguments.add("--" + name + "=" + value));
         DataAccess.repairMode(data);
-        postmaster = programs.builder(programs.command("postgres", arguments)).directory(data.toFile()).redirectErrorStream(true)
-                .redirectOutput(log().toFile()).start();
+        postmaster = ProcessStart.of(programs.builder(programs.command("postgres", arguments)).directory(data.toFile())
+                .redirectErrorStream(true).redirectOutput(log().toFile()));
     }
 
     public boolean isAlive() {

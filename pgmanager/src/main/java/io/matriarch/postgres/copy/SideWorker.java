@@ -2,6 +2,7 @@ package io.matriarch.postgres.copy;
 
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.postgres.OperationFailedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -59,7 +60,7 @@ public final class SideWorker implements AutoCloseable {
                 LOG.warn("cannot change the directories of the {}; retrying: {}", name, e.toString());
             }
         });
-        thread.start();
+        ThreadLimit.attempt(thread::start); // otherwise it is not busy, and is started again
     }
 
     private void run(Job job) throws OperationFailedException, IOException {

@@ -2,6 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.cluster.Lsn;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.config.ProcessStart;
 import io.matriarch.ha.ControlData;
 import io.matriarch.postgres.CheckpointProgress;
 import io.matriarch.postgres.ControlFile;
@@ -133,7 +134,7 @@ record PgUpgrade(Path work, Programs from, Programs to) {
         ProcessBuilder builder = to.builder(to.command("pg_upgrade", arguments)).directory(work.toFile())
                 .redirectErrorStream(true).redirectOutput(output.toFile());
         builder.environment().put("PGOPTIONS", SessionOptions.unlimited(from.binaries().majorVersion()));
-        Process process = builder.start();
+        Process process = ProcessStart.of(builder);
         try {
             if (process.waitFor() != 0) {
                 throw new OperationFailedException("pg_upgrade failed: " + PgUpgradeOutput.cause(output, fresh));

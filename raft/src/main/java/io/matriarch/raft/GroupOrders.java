@@ -1,5 +1,7 @@
 package io.matriarch.raft;
 
+import io.matriarch.config.ThreadDeaths;
+import io.matriarch.config.ThreadLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -82,10 +84,16 @@ final class GroupOrders {
 
     /** Hands the Raft leadership to another peer, or with null to whoever takes it; false when that did not work. */
     CompletableFuture<Boolean> transferTo(RaftPeerId target, Duration timeout) {
+        if (ThreadLimit.isReached()) { // without the thread of its timeout, a transfer could block all writes for good
+            return CompletableFuture.completedFuture(false);
+        }
         try {
             return server.transferLeadershipAsync(new TransferLeadershipRequest(client, server.getId(), group,
                     calls.incrementAndGet(), target, timeout.toMillis()))
                     .thenApply(RaftClientReply::isSuccess).exceptionally(e -> false);
+        } catch (OutOfMemoryError e) {
+            ThreadDeaths.exit("The Raft peer is stuck in a transfer of the leadership without a thread", e);
+            throw e;
         } catch (IOException | RuntimeException e) {
             // not now; whoever wants it asks again later
             return CompletableFuture.completedFuture(false);

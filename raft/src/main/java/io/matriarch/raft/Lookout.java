@@ -1,6 +1,8 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HumanUnits;
+import io.matriarch.config.ThreadDeaths;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.dcs.Background;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,6 +29,7 @@ final class Lookout implements AutoCloseable {
     private static final long REPEAT_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long TRANSFER_MILLIS = 1_000;
     private static final int STARTING_CHECKS = 2;
+    private static final int INCOMPLETE_CHECKS = 3;
 
     private final EmbeddedServer server;
     private final Formation formation;
@@ -42,6 +45,7 @@ final class Lookout implements AutoCloseable {
     private DiskSpace.Level level = DiskSpace.Level.ENOUGH;
     private boolean haltedForSpace;
     private int startingChecks;
+    private int incompleteChecks;
     private long triedAt = System.nanoTime() - REPEAT_NANOS;
     private Executor executor = Runnable::run;
 
@@ -67,6 +71,7 @@ final class Lookout implements AutoCloseable {
             server.division().filter(division -> !closed && division.getInfo().isAlive() && !division.getInfo().isLeader())
                     .ifPresent(VoteChannels::endBackoff);
             checkPromotion();
+            checkThreads();
             if (!closed && !ended.isDone() && (givenUp || space.isDue() || haltedForSpace
                     || isOpenable() && standing.isDoubtful())) {
                 lookNow();
@@ -82,8 +87,8 @@ final class Lookout implements AutoCloseable {
     }
 
     private synchronized void leaveLead(boolean steppedDown) {
-        if (!steppedDown && !closed && server.lead().isPresent()) {
-            reopen("Ratis does not give up the leadership");
+        if (!steppedDown && !closed && server.lead().isPresent() && !reopen("Ratis does not give up the leadership")) {
+            server.closeGroup(); // so that the others elect a leader
         }
     }
 
@@ -105,6 +110,21 @@ final class Lookout implements AutoCloseable {
     private synchronized void reopenAsVoter() {
         if (!closed && !ended.isDone() && isVoterThatCannotVote()) {
             reopen("This listener has been made a voter");
+        }
+    }
+
+    /** A thread is briefly missing at each change of role, so it must be missed in consecutive checks. */
+    private void checkThreads() {
+        incompleteChecks = server.division().filter(RatisThreads::areIncomplete).isPresent() ? incompleteChecks + 1 : 0;
+        if (incompleteChecks == INCOMPLETE_CHECKS) {
+            incompleteChecks = 0;
+            Background.run(LOG, "reopen the Raft peer", CompletableFuture.runAsync(this::reopenIfIncomplete, executor));
+        }
+    }
+
+    private synchronized void reopenIfIncomplete() {
+        if (!closed && !ended.isDone() && server.division().filter(RatisThreads::stayIncomplete).isPresent()) {
+            reopen("A thread of Ratis does not run");
         }
     }
 
@@ -241,14 +261,19 @@ final class Lookout implements AutoCloseable {
         if (!isOpenable()) {
             return true;
         }
+        if (ThreadLimit.isReached()) {
+            return false; // it could only be closed, whereas now it may still vote and store entries
+        }
         LOG.warn("{}; the Raft peer is reopened from {}.", why, directory.root());
         try {
             directory.hideLog(server.group(), false);
             SnapshotConfiguration.restore(directory.log(server.group()));
             server.reopenGroup(Formation.firstPeers(directory.record()));
             return true;
-        } catch (IOException | RuntimeException e) {
-            if (StartFailure.isDamage(e)) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+            if (RatisThreads.wereRefused(e)) { // Ratis may be left half open, and keep the lock on its files
+                ThreadDeaths.exit("The Raft peer cannot be reopened without new threads", e);
+            } else if (StartFailure.isDamage(e)) {
                 end("the files in " + directory.root() + " are damaged: " + e.getMessage()
                         + "; restart the agent, which then joins as a new peer if the others are a majority", true);
                 return true;

@@ -6,7 +6,7 @@
  * <li>The store (as a process with a peer and one without use it): {@link EmbeddedStore}, {@link RemoteStore}, {@link SnapshotResult}
  * <li>The peer (put together, and Ratis as it is set up): {@link RatisPeer}, {@link EmbeddedServer}, {@link PeerOptions},
  * {@link RatisSettings}, {@link Threads}, {@link QuietTransport}, {@link FewMetrics}, {@link RatisInternals},
- * {@link TransportLogging}, {@link Lookout}
+ * {@link RatisThreads}, {@link TransportLogging}, {@link Lookout}
  * <li>A proposal (on its way into the log, sent until somebody answers): {@link Proposer}, {@link Call}, {@link Answer},
  * {@link Route}, {@link PeerRoute}, {@link Target}, {@link LocalTarget}, {@link RemoteTarget}, {@link Timeouts}
  * <li>Group commit (of what comes at the same time): {@link Together}, {@link Batches}, {@link BatchCodec},

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.doctor.Check;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.tools.FakeWorld;
@@ -44,7 +45,8 @@ class DoctorCommandTest {
     @Test
     void aHealthyCluster() {
         assertEquals(0, world.run("", "doctor"));
-        assertEquals("Cluster batman: no findings from 86 checks on 3 members.\n", world.out());
+        assertEquals("Cluster batman: no findings from " + Check.count(false) + " checks on 3 members.\n",
+                world.out());
     }
 
     @ParameterizedTest

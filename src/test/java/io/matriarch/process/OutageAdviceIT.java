@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.harness.ClusterSettings;
 import io.matriarch.harness.LongLease;
 import io.matriarch.harness.Part;
+import io.matriarch.tls.TestCertificates;
 import io.matriarch.tools.InProcess;
 import io.matriarch.tools.drill.ClusterBuilder;
 import io.matriarch.tools.drill.LocalAgent;
@@ -22,10 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +38,6 @@ class OutageAdviceIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Duration OFF = Duration.ofSeconds(15);
-    private static final Pattern SEGMENT = Pattern.compile("/dev/shm/PostgreSQL\\.\\d+");
 
     private LocalCluster cluster;
     private LocalAgent primary;
@@ -84,9 +83,11 @@ class OutageAdviceIT {
     }
 
     @Test
-    void theRestartThatIsAdvisedBringsRemovedSharedMemoryBack() throws IOException {
-        Path maps = Path.of("/proc", String.valueOf(primary.postmaster().orElseThrow()), "maps");
-        List<String> segments = SEGMENT.matcher(Files.readString(maps)).results().map(MatchResult::group).toList();
+    void theRestartThatIsAdvisedBringsRemovedSharedMemoryBack() throws IOException, InterruptedException {
+        List<String> search = new ArrayList<>(List.of("grep", "-hso", "/dev/shm/PostgreSQL\\.[0-9]*"));
+        ProcessHandle.of(primary.postmaster().orElseThrow()).orElseThrow().children()
+                .forEach(process -> search.add("/proc/" + process.pid() + "/maps"));
+        List<String> segments = TestCertificates.run(search.toArray(String[]::new)).lines().toList();
         assertFalse(segments.isEmpty());
         for (String segment : segments) {
             Files.deleteIfExists(Path.of(segment));

@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,18 @@ public class BacklogChecksTest {
         assertEquals(List.of("warning archive-gap b"), patient.summary());
         patient.plant("b", "server.running", false);
         assertTrue(patient.summary().contains("critical archive-gap b"));
+    }
+
+    @Test
+    void aCommandWithoutThePathIsNamedWithItsCureAlsoIfTheErrorIsWithheld() {
+        for (Map<String, Object> size : List.of(LARGE, Map.<String, Object>of())) {
+            Map<String, Object> backlog = new HashMap<>(size);
+            backlog.putAll(Map.of("directory", "/kept", "waiting", 1, "first_failing", "01"));
+            Patient patient = withBacklog(backlog, 50 * GIB, 100 * GIB);
+            patient.plant("b", "server.failures",
+                    List.of(FactsDocument.write(new Failure(Failure.BACKLOG, "withheld", "NO_PATH", true))));
+            patient.assertSays("An archive_command without %p cannot archive the backlog: use one that reads %p");
+        }
     }
 
     @Test

@@ -45,7 +45,12 @@ final class BacklogChecks {
 
     /** Returns a sentence with the error of the backlog, which agents before 0.4.0 only log. */
     static String error(ClusterFacts cluster, MemberName member) {
-        return cluster.failure(member, Failure.BACKLOG).map(Failure::quoted).orElse("")
+        Optional<Failure> failure = cluster.failure(member, Failure.BACKLOG);
+        if (failure.isPresent() && failure.get().is(KnownCause.NO_PATH)) {
+            return " An archive_command without %p cannot archive the backlog: " + KnownCause.NO_PATH.cure() + "."
+                    + failure.get().quoted();
+        }
+        return failure.map(Failure::quoted).orElse("")
                 + (cluster.hasText(member, Failure.BACKLOG) ? "" : " The agent's log has the error.");
     }
 

@@ -11,6 +11,9 @@ import java.util.regex.Pattern;
 public enum KnownCause {
     FROM_BACKUP("bootstrap\\.from_backup", "the backups of bootstrap.from_backup",
             "after a change of the configuration file, restart the agents"),
+    /** Such a command, as for WAL-G's daemon, looks for the file in pg_wal. */
+    NO_PATH("archive_command has no %p", "an archive_command without %p",
+            "use one that reads %p, such as wal-g wal-push %p, until the backlog is empty"),
     MEMORY("could not (map anonymous|create|resize) shared memory|Cannot allocate memory", "too little memory",
             "lower shared_buffers or max_connections, or provide the memory or the huge pages"),
     SEMAPHORES("could not create semaphores", "too few semaphores", "raise kernel.sem, or lower max_connections"),
@@ -86,7 +89,7 @@ public enum KnownCause {
             case FROM_BACKUP -> new Remedy.OfPod(Chore.CHANGE_VALUES, "correct cloneFrom");
             case LIBRARY -> new Remedy.OfPod(Chore.CHANGE_IMAGE, "stop preloading that library, or add it");
             case READ_ONLY -> new Remedy.OfPod(Chore.LOOK_AT_POD, "use a path on a writable volume");
-            case MEMORY, SENDERS -> new Remedy.OfPod(Chore.CHANGE_VALUES, cure);
+            case MEMORY, SENDERS, NO_PATH -> new Remedy.OfPod(Chore.CHANGE_VALUES, cure);
             case SEMAPHORES, NO_SPACE, OPEN_DATA, SOURCE_FILE, PORT, WAL_REMOVED -> null;
         });
     }
@@ -99,7 +102,7 @@ public enum KnownCause {
             case MEMORY, NO_RULE, BAD_RULE, SENDERS ->
                     Optional.of(Remedy.run("matriarch edit-config " + Words.shell(cluster)));
             case SOURCE_FILE, WAL_REMOVED -> Optional.of(Remedy.run("matriarch doctor"));
-            case FROM_BACKUP, SEMAPHORES, READ_ONLY, CERTIFICATE, OPEN_KEY, OPEN_DATA, LIBRARY, PORT ->
+            case FROM_BACKUP, SEMAPHORES, READ_ONLY, CERTIFICATE, OPEN_KEY, OPEN_DATA, LIBRARY, PORT, NO_PATH ->
                     Optional.empty();
         };
     }

@@ -32,6 +32,22 @@ public record TestCertificates(Path directory, CertificateAuthority authority) {
         return issue(file, name, List.of("127.0.0.1", "localhost"), Use.MEMBER);
     }
 
+    /** For 127.0.0.1, and already expired. */
+    public KeyFiles expired(String file) throws TlsException, IOException, InterruptedException {
+        KeyFiles files = local(file, file);
+        Files.delete(files.certificate());
+        String request = directory.resolve(file + ".csr").toString();
+        String said = run("openssl", "req", "-new", "-key", files.key().toString(), "-subj", "/CN=" + file,
+                "-addext", "subjectAltName=IP:127.0.0.1", "-out", request)
+                + run("openssl", "x509", "-req", "-in", request, "-copy_extensions", "copy", "-days", "0",
+                "-CA", ca().toString(), "-CAkey", directory.resolve("ca.key").toString(),
+                "-out", files.certificate().toString());
+        if (CertificateEnd.of(files.certificate()).isEmpty()) {
+            throw new IOException(said);
+        }
+        return files;
+    }
+
     public KeyFiles files(String file) {
         return new KeyFiles(directory.resolve(file + ".crt"), directory.resolve(file + ".key"), Optional.empty());
     }

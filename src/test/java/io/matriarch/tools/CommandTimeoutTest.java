@@ -11,12 +11,15 @@ import io.matriarch.harness.Part;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlContext;
 import io.matriarch.tools.cli.CtlError;
+import io.matriarch.tools.cli.ExpiredCertificateError;
 import io.matriarch.tools.cli.HttpMemberApi;
+import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberAnswers;
 import io.matriarch.tools.cli.MemberApi;
 import io.matriarch.tools.cli.Pause;
 import io.matriarch.tools.cli.PortState;
 import io.matriarch.tools.cli.Terminal;
+import io.matriarch.tools.deploy.LiveCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,13 +43,19 @@ class CommandTimeoutTest {
     private final CommandTimeout timeout = new CommandTimeout(progress -> { });
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
+    private final List<HostPort> addresses = List.of(new HostPort("a", 1), new HostPort("b", 2), new HostPort("c", 3));
     private Duration now = Duration.ZERO;
+    private StoreSigns signs = answering(addresses);
+
+    private static StoreSigns answering(List<HostPort> voters) {
+        return new StoreSigns(voters, !voters.isEmpty(), List.of(), Optional.empty(), Optional.empty());
+    }
 
     /** Reads from a store that answers after some seconds. */
     private String read(int seconds, PortState... ports) {
-        List<HostPort> addresses = List.of(new HostPort("a", 1), new HostPort("b", 2), new HostPort("c", 3));
         StoreWait wait = new StoreWait(addresses, "Start them", timeout, () -> now.toNanos(),
-                address -> CompletableFuture.completedFuture(ports[address.port() - 1]));
+                address -> CompletableFuture.completedFuture(ports[address.port() - 1]),
+                () -> CompletableFuture.completedFuture(signs));
         return wait.until(time -> {
             now = now.plus(time);
             return now.toSeconds() < seconds ? Optional.empty() : Optional.of("answer");
@@ -62,9 +71,53 @@ class CommandTimeoutTest {
     void aDeadMajorityIsNotAwaitedUnlessTheOptionIsGiven() {
         PortState[] ports = {PortState.OPEN, PortState.REFUSED, PortState.UNREACHABLE};
         String error = assertThrows(CtlError.class, () -> read(40, ports)).getMessage();
-        assertTrue(error.matches(".* within 5 s; a:1 accepts .*; b:2 refuses .*; c:3 is unreachable.*"), error);
+        assertTrue(error.matches(".* 5 s\n  a:1 accepts .*\n  b:2 refuses .*\n  c:3 is unreachable.*\nStart them"),
+                error);
         timeout.set("1min");
         assertEquals("answer", read(40, ports));
+    }
+
+    @Test
+    void aSurvivorIsAwaitedThoughTheFileListsTheLostPeers() {
+        PortState[] ports = {PortState.OPEN, PortState.REFUSED, PortState.REFUSED};
+        signs = answering(List.of());
+        assertEquals("answer", read(20, ports));
+        assertEquals("""
+                the store did not answer within 30 s
+                  a:1 accepts connections
+                  b:2 refuses connections: nothing listens there, or a packet filter rejects them
+                  c:3 refuses connections: nothing listens there, or a packet filter rejects them
+                The cause is unknown; see the logs of the servers that accept connections.
+                To wait longer: matriarch --timeout TIME COMMAND""",
+                assertThrows(CtlError.class, () -> read(60, ports)).getMessage());
+        signs = answering(addresses.subList(0, 1));
+        String error = assertThrows(CtlError.class, () -> read(100, ports)).getMessage();
+        assertTrue(error.matches("(?s).* 30 s\n.*b:2 is no voter.*raft status.*--timeout.*"), error);
+        timeout.set("1min");
+        assertEquals("answer", read(130, ports));
+    }
+
+    @Test
+    void expiredCertificatesEndTheWaitOnlyIfTooFewVotersRemain() {
+        PortState[] ports = {PortState.OPEN, PortState.OPEN, PortState.OPEN};
+        signs = new StoreSigns(addresses, true, addresses.subList(0, 1), Optional.empty(), Optional.empty());
+        assertEquals("answer", read(20, ports));
+        signs = new StoreSigns(addresses, true, addresses.subList(0, 2), Optional.empty(), Optional.empty());
+        String error = assertThrows(ExpiredCertificateError.class, () -> read(40, ports)).getMessage();
+        assertTrue(error.matches("(?s).* 5 s\n  a:1 has an expired .*matriarch rotate certificates"), error);
+    }
+
+    @Test
+    void aProcedureDoesNotRepeatAReadThatAnExpiredCertificateHasEnded() {
+        FakeWorld world = new FakeWorld();
+        world.onRead = () -> {
+            world.requests.add("read");
+            throw new ExpiredCertificateError("expired");
+        };
+        try (LiveCluster cluster = new LiveCluster(new Invocation(world.context("")))) {
+            assertThrows(ExpiredCertificateError.class, cluster::view);
+        }
+        assertEquals(List.of("read", "closed"), world.requests);
     }
 
     @Test

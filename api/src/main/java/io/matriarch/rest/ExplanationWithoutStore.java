@@ -62,7 +62,7 @@ public final class ExplanationWithoutStore {
         }
         lines.add("To do:");
         causes.forEach(cause -> lines.add("  " + cause.remedy()));
-        lines.add("  restore access to the store: " + why);
+        lines.add("  restore access to the store: " + why.replace("\n", "\n  "));
         return new Explanation(lines, leads ? 1 : 3);
     }
 

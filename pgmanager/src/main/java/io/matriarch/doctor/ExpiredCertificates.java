@@ -38,7 +38,7 @@ public final class ExpiredCertificates {
         return finding.check() == Check.CERT_END && !finding.forecast();
     }
 
-    static Remedy remedy(String files) {
+    public static Remedy remedy(String files) {
         return Remedy.run("Renew " + files + "; no restart is needed. With the CAs of setup, run this where the"
                 + " cluster directory is", "matriarch rotate certificates")
                 .inPod(Chore.CHANGE_SECRET, "Renew " + files);

@@ -6,6 +6,8 @@ import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ForeignAnswer;
 import io.matriarch.config.ClientTls;
 import io.matriarch.config.EtcdConfig;
+import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.etcd.Gateway.Repeat;
@@ -103,6 +105,12 @@ public final class EtcdStore implements ReplicatedStore {
         EtcdStore store = connect(config);
         store.gateway.pinTo(keys, dataDirectory.map(directory -> new PinFile(directory, keys, config.hosts())));
         return store;
+    }
+
+    @Override
+    @Internal
+    public Optional<Throwable> lastFailure(HostPort server) {
+        return gateway.lastFailure(server);
     }
 
     @Override

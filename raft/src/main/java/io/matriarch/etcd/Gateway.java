@@ -3,6 +3,7 @@ package io.matriarch.etcd;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.cluster.ClusterKeys;
+import io.matriarch.config.HostPort;
 import io.matriarch.tls.UrlHosts;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -14,9 +15,11 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -49,6 +52,7 @@ final class Gateway {
     private final UrlHosts hosts;
     private final Endpoints endpoints;
     private final Login login;
+    private final Map<URI, Throwable> failures = new ConcurrentHashMap<>();
     private volatile Optional<ClusterPin> pin = Optional.empty();
     /** What the log has been told since nobody answers: that it is so, once more when a reason is found, and the end. */
     private enum Told { NOTHING, SILENCE, REASON }
@@ -69,6 +73,12 @@ final class Gateway {
 
     Optional<ClusterPin> pin() {
         return pin;
+    }
+
+    Optional<Throwable> lastFailure(HostPort server) {
+        return failures.entrySet().stream()
+                .filter(entry -> HostPort.of(entry.getKey(), server.port()).equals(Optional.of(server)))
+                .map(Map.Entry::getValue).findFirst();
     }
 
     Endpoints endpoints() {
@@ -254,6 +264,11 @@ final class Gateway {
         }
 
         private void settle(URI endpoint, Reply reply, Throwable failure) {
+            if (failure == null) {
+                failures.remove(endpoint);
+            } else if (failure.getCause() instanceof IOException) { // the end of a turn says nothing of the server
+                failures.put(endpoint, failure);
+            }
             if (pin.isPresent() && !(reply instanceof Reply.Answer)) {
                 pin.get().failed(endpoint);
             }

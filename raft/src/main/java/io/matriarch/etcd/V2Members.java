@@ -3,6 +3,7 @@ package io.matriarch.etcd;
 import io.matriarch.cluster.ClusterKeys;
 import io.matriarch.cluster.ForeignAnswer;
 import io.matriarch.config.EtcdConfig;
+import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.config.PatroniFile;
 import io.matriarch.dcs.ReplicatedStore;
@@ -80,6 +81,12 @@ public final class V2Members implements ReplicatedStore {
             throw new IOException(obstacle.get().why());
         }
         return guarded;
+    }
+
+    @Override
+    @Internal
+    public Optional<Throwable> lastFailure(HostPort server) {
+        return store.lastFailure(server);
     }
 
     @Override

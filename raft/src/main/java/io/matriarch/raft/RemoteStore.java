@@ -2,6 +2,7 @@ package io.matriarch.raft;
 
 import io.matriarch.cluster.ForeignAnswer;
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.PeerTls;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.raft.GroupStatus.PeerStatus;
@@ -165,11 +166,17 @@ public final class RemoteStore implements ReplicatedStore {
         return all.isEmpty() ? Optional.empty() : Optional.of(merge(all, gone));
     }
 
+    /** Asks one peer how it sees the group. */
+    @Internal
+    public CompletableFuture<GroupStatus> statusAt(HostPort peer, Duration timeout) {
+        return links.to(peer).call(Rpc.STATUS, PeerEndpoint.frame(group, new byte[0]), timeout)
+                .thenApply(GroupStatus::decode);
+    }
+
     /** The group as its Raft leader sees it; empty when that has not answered in time. */
     public Optional<GroupStatus> leadersAccount(Duration timeout) {
-        byte[] message = PeerEndpoint.frame(group, new byte[0]);
         CompletableFuture<Optional<GroupStatus>> account = new CompletableFuture<>();
-        CompletableFuture<?>[] asked = peers.stream().map(a -> links.to(a).call(Rpc.STATUS, message, timeout).thenApply(GroupStatus::decode)
+        CompletableFuture<?>[] asked = peers.stream().map(a -> statusAt(a, timeout)
                 .thenAccept(status -> Optional.of(status).filter(RemoteStore::isOfLeader).ifPresent(led -> account.complete(Optional.of(led))))
                 .exceptionally(e -> null)).toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(asked).thenRun(() -> account.complete(Optional.empty()));

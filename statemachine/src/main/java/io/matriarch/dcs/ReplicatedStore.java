@@ -1,6 +1,7 @@
 package io.matriarch.dcs;
 
 import io.matriarch.cluster.ForeignAnswer;
+import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.store.Applied;
 import io.matriarch.store.Bytes;
@@ -73,6 +74,12 @@ public interface ReplicatedStore extends AutoCloseable {
     /** Returns the addresses of this store at which another store has recently answered. */
     default List<ForeignAnswer> foreignAnswers() {
         return List.of();
+    }
+
+    /** Returns why the last connection to a server failed, if this client records that and has had no answer since. */
+    @Internal
+    default Optional<Throwable> lastFailure(HostPort server) {
+        return Optional.empty();
     }
 
     /** Ends all work; open watches are told nothing, pending futures complete with {@link Outcome.Unknown}. */

@@ -18,27 +18,19 @@ import java.util.function.Supplier;
  * Waits for the store as long as it may merely be slow, and reports the state of each address if it gives up.
  *
  * @param advice what the store needs in order to answer
- * @param trouble describes another store that has answered at these addresses
+ * @param signs  asks the store about itself, and does not block
  */
 record StoreWait(List<HostPort> addresses, String advice, CommandTimeout timeout, LongSupplier nanoTime,
-        Function<HostPort, CompletableFuture<PortState>> probe, Supplier<Optional<String>> trouble) {
+        Function<HostPort, CompletableFuture<PortState>> probe, Supplier<CompletableFuture<StoreSigns>> signs) {
 
     static final String SUBJECT = "the store";
 
     private static final long PROBE_AFTER_MILLIS = 3000;
     private static final long PAUSE_MILLIS = 100;
 
-    StoreWait(List<HostPort> addresses, String advice, CommandTimeout timeout, LongSupplier nanoTime,
-            Function<HostPort, CompletableFuture<PortState>> probe) {
-        this(addresses, advice, timeout, nanoTime, probe, Optional::empty);
-    }
-
-    StoreWait withTrouble(Supplier<Optional<String>> source) {
-        return new StoreWait(addresses, advice, timeout, nanoTime, probe, source);
-    }
-
-    static StoreWait of(List<HostPort> addresses, String advice, CommandTimeout timeout) {
-        return new StoreWait(addresses, advice, timeout, System::nanoTime, PortState::probe);
+    static StoreWait of(List<HostPort> addresses, String advice, CommandTimeout timeout,
+            Supplier<CompletableFuture<StoreSigns>> signs) {
+        return new StoreWait(addresses, advice, timeout, System::nanoTime, PortState::probe, signs);
     }
 
     /**
@@ -56,6 +48,7 @@ record StoreWait(List<HostPort> addresses, String advice, CommandTimeout timeout
             CompletableFuture<Void> due = new CompletableFuture<>();
             CompletableFuture<List<CompletableFuture<PortState>>> probes =
                     due.thenApply(ignored -> addresses.stream().map(probe).toList());
+            CompletableFuture<StoreSigns> shown = due.thenCompose(ignored -> signs.get());
             due.completeOnTimeout(null, PROBE_AFTER_MILLIS, TimeUnit.MILLISECONDS);
             Optional<T> answer = read.apply(left.compareTo(CommandTimeout.BRIEF) < 0 ? left : CommandTimeout.BRIEF);
             if (answer.isPresent()) {
@@ -64,11 +57,12 @@ record StoreWait(List<HostPort> addresses, String advice, CommandTimeout timeout
             }
             due.complete(null);
             List<PortState> ports = probes.join().stream().map(CompletableFuture::join).toList();
+            StoreSilence silence = new StoreSilence(addresses, ports, shown.join());
             Duration waited = Duration.ofNanos(nanoTime.getAsLong() - begun);
             left = timeout.limit().minus(waited);
-            boolean worthWaiting = timeout.isGiven() || mayBeSlow(ports);
+            boolean worthWaiting = timeout.isGiven() || silence.mayBeSlowness();
             if (!worthWaiting || left.toMillis() <= 0) {
-                throw failure(ports, waited);
+                throw silence.error(waited, advice);
             }
             if (waited.minus(reported).compareTo(CommandTimeout.BRIEF) >= 0) {
                 timeout.report(SUBJECT, waited);
@@ -76,27 +70,5 @@ record StoreWait(List<HostPort> addresses, String advice, CommandTimeout timeout
             }
             Pause.millis(PAUSE_MILLIS);
         }
-    }
-
-    /** Half is enough, since a client's file need not list every voter. */
-    private static boolean mayBeSlow(List<PortState> ports) {
-        long possible = ports.stream().filter(port -> port == PortState.OPEN || port == PortState.UNKNOWN).count();
-        return possible > 0 && 2 * possible >= ports.size();
-    }
-
-    private CtlError failure(List<PortState> ports, Duration waited) {
-        StringBuilder text = new StringBuilder("the store did not answer within " + waited.toSeconds() + " s");
-        for (int i = 0; i < ports.size(); i++) {
-            text.append("; ").append(addresses.get(i)).append(' ').append(ports.get(i).text());
-        }
-        Optional<String> foreign = trouble.get();
-        if (foreign.isPresent()) {
-            return new CtlError(text + "; " + foreign.get());
-        }
-        if (mayBeSlow(ports)) {
-            return new CtlError(text + ". This host or the store may be overloaded. " + CommandTimeout.ADVICE
-                    + ". Otherwise the store is frozen, has no majority, or rejects the credentials of this client");
-        }
-        return new CtlError(text + ". " + advice);
     }
 }

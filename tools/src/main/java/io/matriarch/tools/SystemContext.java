@@ -7,13 +7,14 @@ import io.matriarch.config.ConfigLoader;
 import io.matriarch.config.EtcdConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.RaftConfig;
+import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.etcd.V2Members;
 import io.matriarch.raft.ChangeReport;
 import io.matriarch.raft.GroupChange;
 import io.matriarch.raft.GroupStatus;
 import io.matriarch.raft.LoneSurvivor;
-import io.matriarch.raft.RaftStartException;
 import io.matriarch.raft.NodeClients;
+import io.matriarch.raft.RaftStartException;
 import io.matriarch.raft.RemoteStore;
 import io.matriarch.raft.SnapshotResult;
 import io.matriarch.tls.TlsException;
@@ -27,11 +28,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 
 /** The world around the commands of this process: its streams, its environment, the network. */
 final class SystemContext {
@@ -73,8 +76,10 @@ final class SystemContext {
     private static ClusterAccess external(ClientConfig config, EtcdConfig etcd, String cluster, CommandTimeout timeout) {
         try {
             ClusterKeys keys = ClusterKeys.of(config.namespace(), cluster);
-            return new DcsAccess(V2Members.connectUnlessPresent(etcd, keys, timeout.orElse(V2Members.TIMEOUT)), keys, StoreWait.of(etcd.hosts(),
-                    "Check that etcd runs and has a leader, and the section '" + etcd.section() + "'", timeout));
+            ReplicatedStore store = V2Members.connectUnlessPresent(etcd, keys, timeout.orElse(V2Members.TIMEOUT));
+            return new DcsAccess(store, keys, StoreWait.of(etcd.hosts(),
+                    "Check that etcd runs and has a leader, and the section '" + etcd.section() + "'", timeout,
+                    () -> CompletableFuture.completedFuture(StoreSigns.ofEtcd(store, etcd, Instant.now()))));
         } catch (IOException e) {
             throw new CtlError("the section '" + etcd.section() + "' cannot be used: " + e.getMessage());
         }
@@ -133,9 +138,9 @@ final class SystemContext {
     }
 
     private static StoreWait waitFor(RaftConfig raft, RemoteStore store, CommandTimeout timeout) {
-        return StoreWait.of(peers(raft), "A majority of these agents must run and reach each other: check that they run, and that"
-                + " 'raft.self_addr' and 'raft.partner_addrs' are right", timeout)
-                .withTrouble(() -> NodeClients.trouble(store));
+        return StoreWait.of(peers(raft), "A majority of the Raft voters must run. Check their agents, and"
+                + " 'raft.self_addr' and 'raft.partner_addrs'.\nDo not start a node that 'raft force-new-cluster' has"
+                + " given up", timeout, () -> StoreSigns.ofRaft(store, peers(raft), raft.tls(), Instant.now()));
     }
 
     private static RaftConfig raft(ClientConfig config) {

@@ -17,6 +17,7 @@ import io.matriarch.raft.GroupStatus;
 import io.matriarch.rest.ConfigChange;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
+import io.matriarch.tools.cli.ExpiredCertificateError;
 import io.matriarch.tools.cli.Invocation;
 import io.matriarch.tools.cli.MemberApi;
 import java.io.IOException;
@@ -71,7 +72,8 @@ public final class LiveCluster implements ClusterControl, AutoCloseable {
             try {
                 return read.get();
             } catch (CtlError e) {
-                if (attempt == READ_ATTEMPTS || root.context().timeout().isGiven()) {
+                boolean isLasting = e instanceof ExpiredCertificateError;
+                if (isLasting || attempt == READ_ATTEMPTS || root.context().timeout().isGiven()) {
                     throw e;
                 }
             }

@@ -848,6 +848,25 @@ paths:
         '401': {$ref: '#/components/responses/Unauthorized'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/Unavailable'}
+  /console/assessment:
+    get:
+      tags: [Internal]
+      x-internal: true
+      summary: This member's view, for explain and doctor while the store does not answer them
+      security: [{basic: []}, {}]
+      parameters:
+        - name: zone
+          in: query
+          description: A time zone, such as Europe/Berlin.
+          schema: {type: string}
+      responses:
+        '200':
+          description: The assessment and the findings of the automatic checks.
+          content: {application/json: {schema: {$ref: '#/components/schemas/MemberView'}}}
+        '400': {$ref: '#/components/responses/ConsoleError'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
   /console/plan:
     post:
       tags: [Internal]
@@ -1361,6 +1380,17 @@ components:
       required: [lines]
       properties:
         lines: {type: array, items: {type: string}}
+    MemberView:
+      type: object
+      additionalProperties: false
+      required: [member, majority, lines, exit_code, assessment, findings]
+      properties:
+        member: {type: string}
+        majority: {type: boolean}
+        lines: {type: array, items: {type: string}}
+        exit_code: {type: integer}
+        assessment: {type: object}
+        findings: {type: array, items: {type: object}}
     Action:
       type: object
       required: [cluster, action]

@@ -96,7 +96,7 @@ class TidyTest {
                     "config", "platform", "postgres.backup", "backup")),
             Map.entry("tools.report", Set.of("tools.cli", "tools.deploy.hosts", "cluster", "config", "platform")),
             Map.entry("tools.diagnose", Set.of("identity", "tools.cli", "tools.roll", "cluster", "config", "dcs",
-                    "doctor", "explain", "rest", "tls", "platform")),
+                    "doctor", "explain", "rest", "rest.console", "tls", "platform")),
             Map.entry("tools.bench", Set.of("platform", "tools.drill", "config")),
             Map.entry("tools.bench.size", Set.of("tools.bench", "tools.drill", "config")),
             Map.entry("tools.bench.headline", Set.of("tools.bench", "tools.drill", "cluster", "config")),

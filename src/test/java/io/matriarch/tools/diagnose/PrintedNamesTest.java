@@ -7,7 +7,6 @@ import io.matriarch.doctor.Check;
 import io.matriarch.doctor.Finding;
 import io.matriarch.doctor.Severity;
 import io.matriarch.doctor.Words;
-import io.matriarch.rest.Diagnosis;
 import io.matriarch.tools.cli.MemberTable;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.PythonJson;
@@ -40,7 +39,7 @@ class PrintedNamesTest {
     @Test
     void aFindingStaysInItsLine() {
         Finding finding = new Finding(Check.XID_AGE, Severity.WARNING, Optional.empty(), NAME, NAME);
-        DiagnosisText text = new DiagnosisText("main", new Diagnosis(List.of(finding), 1, Map.of()), List.of());
+        DiagnosisText text = DiagnosisText.withoutStore("main", List.of(finding), Map.of(), Optional.empty());
         assertTrue(text.render(OutputFormat.TSV).endsWith("\t\t" + ESCAPED + "\t" + ESCAPED + "\n"));
         assertTrue(text.render(OutputFormat.PRETTY).contains("\n  " + ESCAPED + "\n  " + ESCAPED + "\n"));
         assertTrue(text.render(OutputFormat.JSON).contains(PythonJson.write(NAME)));

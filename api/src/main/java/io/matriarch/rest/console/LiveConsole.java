@@ -18,7 +18,6 @@ import io.matriarch.loop.MemberCalls;
 import io.matriarch.loop.NodeStatus;
 import io.matriarch.rest.ClusterEvents;
 import io.matriarch.rest.Console;
-import io.matriarch.rest.Evidence;
 import io.matriarch.rest.ExplanationOfPast;
 import io.matriarch.rest.JsonText;
 import io.matriarch.rest.Measurement;
@@ -37,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,6 +153,7 @@ public final class LiveConsole implements Console, AutoCloseable {
             case "samples" -> Optional.of(new Answer(200, JsonText.write(curves.document())));
             case "action" -> Optional.of(actions.progress(Optional.ofNullable(query.get("id"))));
             case "outage" -> Optional.of(outage(query));
+            case "assessment" -> Optional.of(inZone(query, zone -> MemberView.document(now().snapshot(), zone)));
             case "curves" -> Optional.of(new Answer(200, mergedCurves()));
             default -> Optional.empty();
         };
@@ -198,9 +199,13 @@ public final class LiveConsole implements Console, AutoCloseable {
         if (!number.matches("[1-9]\\d{0,5}")) {
             return LiveActions.refused(400, "n: must be a positive number");
         }
+        return inZone(query, zone -> Map.of("lines",
+                ExplanationOfPast.failover(now().snapshot().seen().in(zone), Integer.parseInt(number))));
+    }
+
+    private static Answer inZone(Map<String, String> query, Function<ZoneId, Map<String, Object>> document) {
         try {
-            Evidence seen = now().snapshot().seen().in(ZoneId.of(query.getOrDefault("zone", "Z")));
-            return new Answer(200, JsonText.write(Map.of("lines", ExplanationOfPast.failover(seen, Integer.parseInt(number)))));
+            return new Answer(200, JsonText.write(document.apply(ZoneId.of(query.getOrDefault("zone", "Z")))));
         } catch (DateTimeException e) {
             return LiveActions.refused(400, "zone: must be a time zone name, such as Europe/Berlin");
         }

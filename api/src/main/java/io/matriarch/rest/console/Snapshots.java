@@ -110,7 +110,7 @@ final class Snapshots {
     }
 
     /** Empty for one that only a later version knows: it is shown, and explains nothing. */
-    private static Optional<Finding> finding(Map<?, ?> document) {
+    static Optional<Finding> finding(Map<?, ?> document) {
         Optional<Check> check = Stream.of(Check.values()).filter(known -> known.id().equals(document.get("id"))).findFirst();
         Optional<Severity> severity = Stream.of(Severity.values()).filter(known -> known.word().equals(document.get("severity"))).findFirst();
         return check.isPresent() && severity.isPresent() ? Optional.of(new Finding(check.get(), severity.get(),

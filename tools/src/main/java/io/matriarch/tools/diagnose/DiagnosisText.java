@@ -10,36 +10,48 @@ import io.matriarch.doctor.Remedy;
 import io.matriarch.doctor.Severity;
 import io.matriarch.platform.Pod;
 import io.matriarch.rest.Diagnosis;
+import io.matriarch.rest.console.MemberView;
 import io.matriarch.tools.cli.OutputFormat;
 import io.matriarch.tools.cli.PythonJson;
 import io.matriarch.tools.cli.Tsv;
 import io.matriarch.tools.cli.YamlText;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the doctor found, for people and for programs. Pure.
  *
  * @param unanswered the members that did not answer the request for their facts
  * @param backups    whether the checks of managed backups were run
+ * @param view       the assessment of this host's agent, if the store has not answered
  */
 record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered, boolean backups,
-        AcceptedFindings accepted) {
+        AcceptedFindings accepted, Optional<MemberView> view) {
 
     private static final int UNKNOWN = 3;
 
-    DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unanswered) {
-        this(cluster, diagnosis, unanswered, false, AcceptedFindings.NONE);
+    /** Adds the findings of the agent's view, unless they rest on an old state of the store. */
+    static DiagnosisText withoutStore(String cluster, List<Finding> found, Map<String, String> unexamined,
+            Optional<MemberView> view) {
+        Stream<Finding> told = view.filter(MemberView::majority).stream().flatMap(own -> own.findings().stream())
+                .filter(finding -> found.stream().noneMatch(known -> known.meaning().equals(finding.meaning())
+                        && known.member().equals(finding.member())));
+        List<Finding> all = Stream.concat(found.stream(), told).sorted(Comparator.comparing(Finding::severity))
+                .toList();
+        return new DiagnosisText(cluster, new Diagnosis(all, 0, unexamined), List.of(), false, AcceptedFindings.NONE,
+                view);
     }
 
     DiagnosisText in(Optional<Pod> pod) {
-        return new DiagnosisText(cluster, diagnosis.in(pod), unanswered, backups, accepted);
+        return new DiagnosisText(cluster, diagnosis.in(pod), unanswered, backups, accepted, view);
     }
 
     /** Returns 2 for a critical finding, 1 for a warning, and 0 only if every member has answered. */
@@ -48,7 +60,7 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
             return 2;
         }
         if (diagnosis.examined() == 0) {
-            return UNKNOWN;
+            return view.isPresent() && has(Severity.WARNING) ? 1 : UNKNOWN;
         }
         return has(Severity.WARNING) ? 1 : unanswered.isEmpty() ? 0 : UNKNOWN;
     }
@@ -90,6 +102,7 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
             document.put("sites", diagnosis.sites().stream().map(SiteLossText::object).toList());
         }
         diagnosis.promotion().ifPresent(answer -> document.put("promotion", RecordJson.write(answer)));
+        view.ifPresent(own -> document.put("assessment", own.attributed()));
         return document;
     }
 
@@ -129,10 +142,13 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
         out.append(SiteLossText.table(diagnosis.sites()));
         diagnosis.promotion().ifPresent(answer ->
                 out.append("\nIf this site is promoted now, ").append(answer.text()).append(".\n"));
+        view.ifPresent(own -> out.append("\nAs ").append(own.member()).append(" sees it:\n  ")
+                .append(String.join("\n  ", own.explanation().lines())).append('\n'));
         if (!diagnosis.unexamined().isEmpty()) {
             out.append("\nNot examined:\n");
             diagnosis.unexamined().forEach((what, why) -> out.append("  ").append(what).append(": ")
-                    .append(ControlCharacters.escape(why)).append('\n'));
+                    .append(why.lines().map(ControlCharacters::escape).collect(Collectors.joining("\n    ")))
+                    .append('\n'));
         }
         return out.toString();
     }
@@ -157,13 +173,17 @@ record DiagnosisText(String cluster, Diagnosis diagnosis, List<MemberName> unans
                 .collect(Collectors.joining(", "));
     }
 
-    private String summary() {
+    String summary() {
         List<String> counts = new ArrayList<>();
         for (Severity severity : Severity.values()) {
             long count = merged().stream().filter(equal -> equal.get(0).severity() == severity).count();
             if (count > 0) {
                 counts.add(count + " " + (severity == Severity.CRITICAL ? "critical" : severity.word() + (count == 1 ? "" : "s")));
             }
+        }
+        if (view.isPresent()) {
+            return (counts.isEmpty() ? "no findings" : String.join(", ", counts)) + " in the view of one member, "
+                    + view.get().member() + ". The store does not answer, so not all checks could run.";
         }
         int members = diagnosis.examined();
         if (members == 0) {

@@ -14,6 +14,7 @@ import io.matriarch.doctor.SilentVoters;
 import io.matriarch.doctor.Words;
 import io.matriarch.platform.Pod;
 import io.matriarch.rest.Diagnosis;
+import io.matriarch.rest.console.MemberView;
 import io.matriarch.tools.cli.ClusterAccess;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlError;
@@ -53,6 +54,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     /** For the status of members; one that takes longer is no successor now. */
     private static final Duration STATUS = Duration.ofSeconds(2);
+    private static final String STORE = "the store";
 
     private final Invocation root;
 
@@ -71,6 +73,9 @@ final class DoctorCommand implements Callable<Integer> {
     public Integer call() {
         try (CtlSession session = CtlSession.open(root, cluster)) {
             DiagnosisText result = examined(session, true).in(Pod.of(root.context().environment()));
+            if (format == OutputFormat.TSV && result.view().isPresent()) { // its rows have no place for that
+                session.terminal().warning(result.summary());
+            }
             session.terminal().print(result.render(format));
             return result.exitCode();
         }
@@ -87,8 +92,11 @@ final class DoctorCommand implements Callable<Integer> {
                     ForeignFindings.ofOwnAgent(session, root.config().restapi()).stream()).distinct().toList();
             List<Finding> found = new ArrayList<>(foreign);
             found.addAll(OwnHost.findings(root.config(), now));
-            return new DiagnosisText(session.cluster(), new Diagnosis(found, 0, Map.of("the store", e.getMessage())),
-                    List.of());
+            Optional<MemberView> own = OwnAgent.view(root, session);
+            if (own.isPresent() && !own.get().majority()) {
+                found.addAll(withoutMajority(List.of()));
+            }
+            return DiagnosisText.withoutStore(session.cluster(), found, Map.of(STORE, e.getMessage()), own);
         }
         ClusterView view = known.view();
         MemberApi api = session.api();
@@ -111,9 +119,16 @@ final class DoctorCommand implements Callable<Integer> {
             }
         }
         if (!known.current() && !status.isEmpty()) {
+            if (first) {
+                return examined(session, false);
+            }
+            Optional<MemberView> own = OwnAgent.view(root, session);
+            if (own.filter(MemberView::majority).isPresent()) {
+                return DiagnosisText.withoutStore(session.cluster(), findings, Map.of(STORE, OwnAgent.UNCONFIRMED),
+                        own);
+            }
             findings.addAll(withoutMajority(facts.values()));
-            return first ? examined(session, false)
-                    : new DiagnosisText(session.cluster(), new Diagnosis(findings, 0, Map.of()), List.of());
+            return DiagnosisText.withoutStore(session.cluster(), findings, Map.of(), own);
         }
         Map<String, String> unexamined = new TreeMap<>(ofMembers.unexamined());
         List<MemberName> unanswered = view.members().keySet().stream().filter(name -> !facts.containsKey(name)).toList();
@@ -127,7 +142,7 @@ final class DoctorCommand implements Callable<Integer> {
                 unexamined.put("the roll", e.getMessage());
             }
         } else {
-            unexamined.put("the store", "no majority of the "
+            unexamined.put(STORE, "no majority of the "
                     + (OwnHost.usesEtcd(root.config()) ? "store's servers" : "Raft voters")
                     + " responds, so the list of members may be out of date");
         }
@@ -136,7 +151,7 @@ final class DoctorCommand implements Callable<Integer> {
                 known.current() ? ofMembers.sites() : List.of(), ofMembers.promotion().filter(any -> known.current())),
                 unanswered,
                 BackupStatus.of(view).isPresent() || RestoreStatus.of(view).isPresent(),
-                AcceptedFindings.of(view.config().document()));
+                AcceptedFindings.of(view.config().document()), Optional.empty());
     }
 
     private List<Finding> withoutMajority(Collection<String> answers) {

@@ -4,6 +4,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.JournalEvent;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
+import io.matriarch.config.HostPort;
 import io.matriarch.doctor.Check;
 import io.matriarch.doctor.ExpiredCertificates;
 import io.matriarch.doctor.Finding;
@@ -20,6 +21,7 @@ import io.matriarch.rest.Evidence;
 import io.matriarch.rest.Explanation;
 import io.matriarch.rest.ExplanationOfPast;
 import io.matriarch.rest.ExplanationWithoutStore;
+import io.matriarch.rest.console.MemberView;
 import io.matriarch.tools.cli.ClusterAccess;
 import io.matriarch.tools.cli.CtlError;
 import io.matriarch.tools.cli.CtlSession;
@@ -87,11 +89,23 @@ final class ExplainCommand implements Callable<Integer> {
         boolean failover = first.filter(FAILOVER::equals).isPresent();
         boolean named = !failover && root.config().scope().isEmpty();
         try (CtlSession session = CtlSession.open(root, named ? first : Optional.empty())) {
+            boolean isAboutCluster = !failover && first.orElse(session.cluster()).equals(session.cluster());
             ClusterAccess.Known known;
             try {
                 known = session.store().readKnown();
             } catch (CtlError silent) {
+                Optional<MemberView> view = isAboutCluster ? OwnAgent.view(root, session) : Optional.empty();
+                if (view.isPresent()) {
+                    return ofMember(session, view.get(), silent.getMessage());
+                }
                 return format == OutputFormat.JSON ? withoutStore(session, silent) : ofOwnAgent(session, silent);
+            }
+            if (isAboutCluster && !known.current()) {
+                // An agent without a majority has less evidence than this command, which asks each member itself.
+                Optional<MemberView> view = OwnAgent.view(root, session).filter(MemberView::majority);
+                if (view.isPresent()) {
+                    return ofMember(session, view.get(), OwnAgent.UNCONFIRMED);
+                }
             }
             Optional<MemberName> member = first.filter(name -> !name.isEmpty() && name.indexOf('/') < 0).map(MemberName::new)
                     .filter(name -> known.view().member(name).isPresent() || Observations.hasSlot(known.view(), name));
@@ -102,6 +116,23 @@ final class ExplainCommand implements Callable<Integer> {
         try (CtlSession session = CtlSession.open(root, first)) {
             return explain(session, session.store().readKnown(), Optional.empty(), Optional.empty());
         }
+    }
+
+    /** A store that does not answer needs attention, even if the member finds nothing wrong. */
+    private int ofMember(CtlSession session, MemberView view, String why) {
+        List<String> remarks = new ArrayList<>();
+        ofOwnHost().forEach(found -> remarks.add(found.meaning() + " " + found.fix().in(pod(), found.member()).text()));
+        remarks.add("The store cannot be read: " + why);
+        if (format == OutputFormat.JSON) {
+            remarks.forEach(session.terminal()::warning);
+            session.terminal().line(PythonJson.write(view.attributed()));
+        } else {
+            session.terminal().line("The store does not answer. This is the view of one member, " + view.member()
+                    + ":");
+            view.explanation().lines().forEach(session.terminal()::line);
+            remarks.forEach(session.terminal()::line);
+        }
+        return Math.max(1, view.explanation().exitCode());
     }
 
     private int withoutStore(CtlSession session, CtlError silent) {
@@ -136,22 +167,19 @@ final class ExplainCommand implements Callable<Integer> {
     private int ofOwnAgent(CtlSession session, CtlError silent) {
         MemberApi api = session.api();
         List<Finding> found = new ArrayList<>(ofOwnHost());
-        for (String scheme : List.of("https", "http")) { // the login is not to be sent in clear text where TLS is spoken
-            Optional<String> url = root.config().restapi().map(address -> scheme + "://" + address + "/patroni");
-            try {
-                if (url.isPresent()) {
-                    Explanation known = ExplanationWithoutStore.of(session.cluster(), silent.getMessage(), api.send("GET", url.get(), "patroni", Map.of()).text(),
-                            api.send("GET", url.get(), "events", Map.of()).text(), root.context().clock().getZone(),
-                            Finding.in(pod(), found));
-                    known.lines().forEach(session.terminal()::line);
-                    return known.exitCode();
-                }
-            } catch (IOException e) {
-                LOG.debug("{} does not answer", url, e);
-                if (ExpiredCertificates.caused(e)) {
-                    found.add(ExpiredCertificates.atRestApi(Optional.empty()));
-                    break;
-                }
+        Optional<HostPort> address = root.config().restapi();
+        try {
+            if (address.isPresent()) {
+                Explanation known = ExplanationWithoutStore.of(session.cluster(), silent.getMessage(),
+                        OwnAgent.get(api, address.get(), "patroni"), OwnAgent.get(api, address.get(), "events"),
+                        root.context().clock().getZone(), Finding.in(pod(), found));
+                known.lines().forEach(session.terminal()::line);
+                return known.exitCode();
+            }
+        } catch (IOException e) {
+            LOG.debug("{} does not answer", address, e);
+            if (ExpiredCertificates.caused(e)) {
+                found.add(ExpiredCertificates.atRestApi(Optional.empty()));
             }
         }
         Assessment unknown = ofNothing(session, found);

@@ -43,18 +43,14 @@ final class ForeignFindings {
         if (address.isEmpty()) {
             return List.of();
         }
-        for (String scheme : List.of("https://", "http://")) { // TLS first, so that the login stays encrypted
-            String url = scheme + address.get() + "/patroni";
-            try {
-                String document = session.apiOfAnyCluster()
-                        .within(() -> MemberIdentity.of(session.cluster(), Optional.empty()))
-                        .send("GET", url, "doctor", Map.of()).text();
-                if (JsonText.read(document) instanceof Map<?, ?> all && all.get("facts") instanceof Map<?, ?> facts) {
-                    return ForeignChecks.of(Optional.empty(), FactsDocument.read(MemberFacts.class, facts).foreign());
-                }
-            } catch (IOException e) {
-                LOG.debug("{} does not answer", url, e);
+        try {
+            String document = OwnAgent.get(session.apiOfAnyCluster()
+                    .within(() -> MemberIdentity.of(session.cluster(), Optional.empty())), address.get(), "doctor");
+            if (JsonText.read(document) instanceof Map<?, ?> all && all.get("facts") instanceof Map<?, ?> facts) {
+                return ForeignChecks.of(Optional.empty(), FactsDocument.read(MemberFacts.class, facts).foreign());
             }
+        } catch (IOException e) {
+            LOG.debug("{} does not answer", address.get(), e);
         }
         return List.of();
     }

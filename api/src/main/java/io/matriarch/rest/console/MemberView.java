@@ -1,0 +1,67 @@
+package io.matriarch.rest.console;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.Internal;
+import io.matriarch.doctor.AcceptedFindings;
+import io.matriarch.doctor.Finding;
+import io.matriarch.explain.AssessmentDocument;
+import io.matriarch.rest.Evidence;
+import io.matriarch.rest.Explanation;
+import io.matriarch.rest.JsonText;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The body of {@code GET /console/assessment}: one agent's assessment, for a command that cannot read the store. It is
+ * only to be shown, never to be acted on. Pure.
+ *
+ * @param majority   whether that agent can read the store from a majority
+ * @param assessment as {@link AssessmentDocument} has it
+ * @param findings   of the members' automatic checks, without the accepted ones
+ */
+@Internal
+public record MemberView(MemberName member, boolean majority, Explanation explanation, Map<String, Object> assessment,
+        List<Finding> findings) {
+
+    static Map<String, Object> document(Snapshot snapshot, ZoneId zone) {
+        Evidence seen = snapshot.seen().in(zone);
+        Explanation told = Explanation.of(seen);
+        AcceptedFindings accepted = AcceptedFindings.of(seen.view().config().document());
+        return StateDocument.map("member", snapshot.server().name().value(), "majority", seen.current(),
+                "lines", told.lines(), "exit_code", told.exitCode(),
+                "assessment", AssessmentDocument.of(seen.assessment()),
+                "findings", seen.findings().stream().filter(finding -> !accepted.covers(finding))
+                        .map(Snapshots::document).distinct().toList());
+    }
+
+    /**
+     * Reads an agent's answer; empty for an error, and if that agent knows no member.
+     *
+     * @throws IOException if it is no JSON
+     */
+    public static Optional<MemberView> parse(String text) throws IOException {
+        if (!(JsonText.read(text) instanceof Map<?, ?> all && all.get("member") instanceof String member
+                && all.get("lines") instanceof List<?> lines && all.get("exit_code") instanceof Number code
+                && all.get("assessment") instanceof Map<?, ?> fields && all.get("findings") instanceof List<?> found
+                && fields.get("members") instanceof List<?> members && !members.isEmpty())) {
+            return Optional.empty();
+        }
+        Map<String, Object> assessment = new LinkedHashMap<>();
+        fields.forEach((name, value) -> assessment.put(name.toString(), value));
+        List<Finding> findings = found.stream().filter(Map.class::isInstance)
+                .flatMap(finding -> Snapshots.finding((Map<?, ?>) finding).stream()).toList();
+        return Optional.of(new MemberView(new MemberName(member), Boolean.TRUE.equals(all.get("majority")),
+                new Explanation(lines.stream().map(String::valueOf).toList(), code.intValue()), assessment, findings));
+    }
+
+    /** Returns the assessment with the field {@code view_of}, which says whose it is. */
+    public Map<String, Object> attributed() {
+        Map<String, Object> document = new LinkedHashMap<>(assessment);
+        document.put("view_of", StateDocument.map("member", member.value(), "majority", majority));
+        return document;
+    }
+}

@@ -170,7 +170,7 @@ class SecureClusterIT {
                 System.getProperty("matriarch.home"));
         String url = cluster.agent(0).site().restUrl().replace("http:", "https:") + "/console/plan";
         List<String> request = new ArrayList<>(List.of("--config", made.resolve("curlrc").toString(), url,
-                "-H", "Content-Type: application/json", "-d", "{\"action\": \"pause\"}"));
+                "-H", "Content-Type: application/json", "-d", "{\"cluster\": \"demo\", \"action\": \"pause\"}"));
         assertEquals("client certificate required", curl(request.toArray(String[]::new)));
         request.addAll(List.of("--cert-type", "P12", "--cert", made.resolve("alice.p12") + ":secret"));
         String plan = curl(request.toArray(String[]::new));

@@ -164,6 +164,17 @@ class ForeignEtcdIT {
     }
 
     @Test
+    void theOriginThatMetricsNameOutlastsARestoreOfTheEtcd() throws Exception {
+        String origin = store.origin().orElseThrow();
+        Path snapshot = root.resolve("snapshot");
+        etcd.etcdctl("snapshot", "save", snapshot.toString());
+        etcd.replace("next", Optional.of(snapshot));
+        restartWith(etcd.address(0));
+        awaitPin();
+        assertEquals(Optional.of(origin), store.origin());
+    }
+
+    @Test
     void aCommandChoosesTheEtcdThatHasTheCluster(@TempDir Path elsewhere) throws Exception {
         try (RealEtcd other = RealEtcd.start(elsewhere, 1);
              EtcdStore command = EtcdStore.connect(new EtcdConfig("etcd3", List.of(other.address(0), etcd.address(0))),

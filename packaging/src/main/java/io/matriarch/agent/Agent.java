@@ -194,7 +194,7 @@ final class Agent {
         RestPorts ports = new RestPorts(board, ticker, InstantSource.system(), dcs,
                 loop.control(), peers, config.scope(), config.name(), Version.SURFACE,
                 figures.andThen(own -> Stream.of(own, routing.measurements(), assessment(),
-                        ClusterInfo.of(store.replicated().identity(), keys, board.systemIdentifier()),
+                        ClusterInfo.of(store.replicated().origin(), keys, board.systemIdentifier()),
                         host.measurements(Instant.now())).flatMap(List::stream).toList()), Optional.of(Version.PRODUCT),
                 doctor::document, events, Optional.empty(), () -> postgres.server().flatMap(LocalPostgres::hbaRules), doctor::logIn,
                 Optional.of(new MemberReadiness(new ReadinessMeans(store, routing, readinessCalls))));

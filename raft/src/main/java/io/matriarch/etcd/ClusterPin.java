@@ -58,6 +58,11 @@ final class ClusterPin {
                 : file.get().load().thenAccept(stored -> pin = stored);
     }
 
+    /** Returns the id of the etcd in which the cluster began; an empty string while it is unknown. */
+    String origin() {
+        return pin.origin();
+    }
+
     List<ForeignAnswer> foreignAnswers() {
         return foreign.recent();
     }

@@ -114,6 +114,11 @@ public final class EtcdStore implements ReplicatedStore {
     }
 
     @Override
+    public Optional<String> origin() {
+        return gateway.pin().map(ClusterPin::origin).filter(id -> !id.isEmpty());
+    }
+
+    @Override
     public List<ForeignAnswer> foreignAnswers() {
         return gateway.pin().map(ClusterPin::foreignAnswers).orElse(List.of());
     }

@@ -90,6 +90,11 @@ public final class V2Members implements ReplicatedStore {
     }
 
     @Override
+    public Optional<String> origin() {
+        return store.origin();
+    }
+
+    @Override
     public List<ForeignAnswer> foreignAnswers() {
         return store.foreignAnswers();
     }

@@ -71,6 +71,12 @@ public interface ReplicatedStore extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Names the store in which the cluster began, for monitors; nothing while unknown. A recovery keeps the name. */
+    @Internal
+    default Optional<String> origin() {
+        return identity();
+    }
+
     /** Returns the addresses of this store at which another store has recently answered. */
     default List<ForeignAnswer> foreignAnswers() {
         return List.of();

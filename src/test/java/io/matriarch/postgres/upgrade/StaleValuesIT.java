@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.MemberName;
@@ -17,6 +18,8 @@ import io.matriarch.postgres.TwoMembers;
 import io.matriarch.postgres.copy.PatientSession;
 import io.matriarch.postgres.copy.PrivateServer;
 import io.matriarch.users.Await;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -26,9 +29,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rows that a real {@code pg_upgrade} hides are found again after the statements of the plan. */
 @Tag(Part.NEWEST)
@@ -65,14 +72,25 @@ class StaleValuesIT extends TwoMembers {
               PARTITION BY LIST (body);
             CREATE TABLE part PARTITION OF whole DEFAULT;
             CREATE INDEX ON whole USING gin (words(body));
-            INSERT INTO whole VALUES ('System')""";
+            INSERT INTO whole VALUES ('System');
+            CREATE EXTENSION ltree;
+            CREATE TABLE trees AS SELECT ARRAY['Ärger'::ltree] AS paths, 'Ärger'::lquery AS pattern;
+            CREATE INDEX branches ON trees USING gist (paths)""";
+    private static final String DIFFERENCES = "SELECT * FROM differences() ORDER BY 1, 2";
+    /** The provider, the locale and the encoding of each database of the experiment. */
+    private static final Map<String, String> LOCALES = Map.of("libc", "LOCALE 'C.utf8'", "c", "LOCALE 'C'",
+            "icu", "LOCALE 'C.utf8' LOCALE_PROVIDER icu ICU_LOCALE 'en'",
+            "latin", "ENCODING LATIN1 LOCALE 'C' LOCALE_PROVIDER icu ICU_LOCALE 'de'",
+            "builtin", "LOCALE 'C.utf8' LOCALE_PROVIDER builtin BUILTIN_LOCALE 'C.UTF-8'");
     private static final String ADDED = " @@ to_tsquery('english', 'added')";
     private static final String SYSTEM = " @@ to_tsquery('german', 'System')";
     private static final String BY_TRIGRAMS = "docs WHERE body LIKE '%ΟΔΟΣ'";
     private static final List<String> SEARCHES = List.of("docs WHERE to_tsvector('english', body)" + ADDED,
             "docs WHERE \"Odd (words\"(body)" + SYSTEM, "docs WHERE made" + ADDED, "docs WHERE triggered" + ADDED,
             "docs WHERE own" + ADDED, "kept WHERE made" + ADDED, "whole WHERE made" + SYSTEM,
-            "whole WHERE words(body)" + SYSTEM, BY_TRIGRAMS);
+            "whole WHERE words(body)" + SYSTEM, "trees WHERE paths ~ 'Ärger'::lquery", BY_TRIGRAMS);
+    /** It fails once the index is rebuilt, unless the stored pattern is parsed again. */
+    private static final String BY_PATTERN = "SELECT FROM trees WHERE paths ~ (SELECT pattern FROM trees)";
 
     private PrivateServer server;
 
@@ -95,33 +113,99 @@ class StaleValuesIT extends TwoMembers {
             assertEquals(List.of(), missing(database));
         }
         Map<String, List<String>> statements = find(17, 18);
-        assertEquals(List.of("triggered", "own", "made", "made", "kept", "direct", "wrapped", "accents", "once",
-                "part_words_idx"), names(statements.get("libc")));
-        assertTrue(names(statements.get("icu")).containsAll(List.of("unstemmed", "simple", "trigrams")));
-        assertEquals(List.of("accents"), names(find(15, 17).get("icu")));
+        assertEquals(List.of("triggered", "own", "made", "unstemmed", "made", "pattern", "kept", "direct", "wrapped",
+                "simple", "accents", "once", "part_words_idx", "branches"), names(statements.get("libc")));
+        assertTrue(names(statements.get("icu")).contains("trigrams"));
+        assertEquals(List.of("triggered", "own", "made", "unstemmed", "made", "kept", "direct", "wrapped", "simple",
+                "accents", "once", "part_words_idx"), names(find(16, 17).get("icu")));
         assertTrue(names(find(18, 19).get("libc")).contains("sounds"));
-        server.stop();
 
-        Programs next = initdb(18);
-        succeed(next, "pg_upgrade", "--link", "--no-sync", "--username=boss", "--old-datadir=17",
-                "--new-datadir=18", "--old-bindir=" + old.binaries().directory());
-        start(next);
+        upgrade(old, 18);
         assertEquals(SEARCHES, missing("icu"));
         assertEquals(SEARCHES.stream().filter(search -> !search.equals(BY_TRIGRAMS)).toList(), missing("libc"));
         for (String database : DATABASES) {
             for (String statement : statements.get(database)) {
-                run(database, statement.replace("...", "to_tsvector('english', body)"));
+                if (!statement.contains("pattern")) {
+                    run(database, statement.replace("...", "to_tsvector('english', body)"));
+                }
             }
             assertEquals(List.of(), missing(database));
+            assertEquals(List.of(), search(database, BY_PATTERN));
+            run(database, "UPDATE public.trees SET pattern = pattern::text::public.lquery");
+            assertEquals(1, search(database, BY_PATTERN).size());
         }
-
-        run("libc", "CREATE TEXT SEARCH CONFIGURATION public.plain (COPY = simple);"
-                + " ALTER TEXT SEARCH CONFIGURATION public.plain ALTER MAPPING FOR word WITH public.unaccent, simple");
-        assertTrue(names(find(15, 17).get("libc")).contains("own"));
 
         run("libc", "ALTER TABLE public.part ALTER COLUMN made SET EXPRESSION AS (to_tsvector('french', body))");
         assertTrue(find(18, 19).get("libc").stream().anyMatch(text -> text.startsWith("UPDATE \"public\".\"whole\"")),
                 "a partition must keep its own expression");
+    }
+
+    /** The last column has indexes that are known to differ, which shows that the experiment sees a difference. */
+    @ParameterizedTest
+    @CsvSource({"15, 17, libc, computed_tsvector_gin_tsvector_ops",
+        "17, 18, c libc icu latin builtin, ltree_gist_gist_ltree_ops paths_gist_gist__ltree_ops"
+                + " text_gin_gin_trgm_ops citext_btree_citext_ops citexts_hash_array_ops",
+        "18, 19, libc icu builtin, bpchar_btree_bpchar_ops text_gist_gist_trgm_ops citext_hash_citext_ops"})
+    void everyOperatorClassAgreesWithTheHeapOrIsNamed(int from, int to, String locales, String known) throws Exception {
+        List<String> databases = List.of(locales.split(" "));
+        Programs old = initdb(from);
+        start(old);
+        for (String database : databases) {
+            run("postgres", "CREATE DATABASE " + database + " TEMPLATE template0 " + LOCALES.get(database));
+            try (InputStream script = getClass().getResourceAsStream("/upgrade/operator-classes.sql")) {
+                run(database, new String(script.readAllBytes(), StandardCharsets.UTF_8));
+            }
+            assertEquals(List.of(), search(database, "TABLE untried"));
+        }
+        Map<String, List<String>> statements = StaleValues.find(order(from, to), server.target(), databases);
+
+        upgrade(old, to);
+        Set<String> differing = new TreeSet<>();
+        for (String database : databases) {
+            List<List<String>> before = search(database, DIFFERENCES);
+            for (String statement : statements.getOrDefault(database, List.of())) {
+                if (statement.startsWith("REINDEX")) {
+                    run(database, statement);
+                }
+            }
+            List<List<String>> remaining = search(database, DIFFERENCES);
+            if (!remaining.isEmpty()) { // with ICU, a new trigram index also misses some regular expressions
+                run(database, "REINDEX SCHEMA public");
+                assertEquals(search(database, DIFFERENCES), remaining, database);
+            }
+            before.stream().filter(row -> !remaining.contains(row)).forEach(row -> differing.add(row.get(0)));
+        }
+        assertTrue(differing.containsAll(List.of(known.split(" "))), differing::toString);
+    }
+
+    @Test
+    void citextIsFoundWithinOtherTypesIfItsCaseComesFromPostgres() throws Exception {
+        start(initdb(17));
+        for (String database : List.of("builtin", "icu", "c")) {
+            run("postgres", "CREATE DATABASE " + database + " TEMPLATE template0 " + LOCALES.get(database));
+            run(database, """
+                    SET search_path = public; CREATE EXTENSION citext; CREATE EXTENSION ltree;
+                    CREATE DOMAIN mail AS citext; CREATE TYPE person AS (mails mail[]);
+                    CREATE TYPE span AS RANGE (subtype = citext);
+                    CREATE TABLE t (i int, m mail, p person, s span_multirange, l ltree);
+                    CREATE UNIQUE INDEX of_domain ON t (i, m); CREATE INDEX nested ON t USING hash (p);
+                    CREATE INDEX spans ON t USING gist (s); CREATE INDEX computed ON t USING hash ((i::text::citext));
+                    CREATE INDEX tree ON t USING gist (l); CREATE INDEX ON t (l); CREATE INDEX ON t (i) INCLUDE (m)""");
+        }
+        Map<String, List<String>> found =
+                StaleValues.find(order(17, 18), server.target(), List.of("builtin", "icu", "c"));
+        assertEquals(List.of("of_domain", "nested", "spans", "computed", "tree"), names(found.get("builtin")));
+        assertEquals(List.of("tree"), names(found.get("icu")));
+        assertFalse(found.containsKey("c"), found::toString);
+    }
+
+    @Test
+    void thePlanSaysWhichWordsAreAffected() {
+        Map<String, List<String>> statements = Map.of("a", List.of("x"));
+        String older = StaleValues.remarks(order(15, 17), statements).toString();
+        assertTrue(older.contains("soft hyphen") && !older.contains("ltree"), older);
+        String newer = StaleValues.remarks(order(17, 18), statements).toString();
+        assertTrue(newer.contains("ltree") && newer.contains("citext") && !newer.contains("soft hyphen"), newer);
     }
 
     @Test
@@ -169,8 +253,8 @@ class StaleValuesIT extends TwoMembers {
     void aLongListIsCutAndSaysSo() {
         List<String> remarks = StaleValues.remarks(order(15, 18),
                 Map.of("a", Collections.nCopies(45, "x"), "b", Collections.nCopies(45, "x")));
-        assertEquals(3, remarks.size());
-        assertTrue(remarks.get(1).endsWith(":" + " x;".repeat(40)) && remarks.get(2).contains("40 of 90"));
+        assertEquals(4, remarks.size());
+        assertTrue(remarks.get(2).endsWith(":" + " x;".repeat(40)) && remarks.get(3).contains("40 of 90"));
         assertEquals(List.of(), StaleValues.remarks(order(15, 18), Map.of()));
     }
 
@@ -191,15 +275,27 @@ class StaleValuesIT extends TwoMembers {
 
     private List<String> missing(String database) throws SQLException {
         List<String> missing = new ArrayList<>();
-        try (PatientSession session = PatientSession.open(server.target().in(database))) {
-            session.rows("SET search_path = public; SET enable_seqscan = off");
-            for (String search : SEARCHES) {
-                if (session.rows("SELECT FROM " + search).isEmpty()) {
-                    missing.add(search);
-                }
+        for (String search : SEARCHES) {
+            if (search(database, "SELECT FROM " + search).isEmpty()) {
+                missing.add(search);
             }
         }
         return missing;
+    }
+
+    private List<List<String>> search(String database, String query) throws SQLException {
+        try (PatientSession session = PatientSession.open(server.target().in(database))) {
+            session.rows("SET search_path = public; SET enable_seqscan = off");
+            return session.rows(query);
+        }
+    }
+
+    private void upgrade(Programs old, int version) throws Exception {
+        server.stop();
+        Programs next = initdb(version);
+        succeed(next, "pg_upgrade", "--link", "--no-sync", "--username=boss", "--new-datadir=" + version,
+                "--old-datadir=" + old.binaries().majorVersion(), "--old-bindir=" + old.binaries().directory());
+        start(next);
     }
 
     private void run(String database, String sql) throws SQLException {

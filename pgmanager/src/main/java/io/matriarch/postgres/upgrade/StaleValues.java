@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,30 +21,46 @@ import org.slf4j.LoggerFactory;
  */
 final class StaleValues {
     private static final Logger LOG = LoggerFactory.getLogger(StaleValues.class);
-    /** Each has new stemmers, and moves a part of text search and pg_trgm from libc to the database's provider. */
-    private static final List<Integer> CHANGE_TEXT_SEARCH = List.of(18, 19);
+    /** It moves the case folding of pg_trgm and ltree from libc to the database's provider. */
+    private static final int FOLDS_BY_PROVIDER = 18;
+    /** It does the same for the classes of characters, such as letters and digits. */
+    private static final int CLASSIFIES_BY_PROVIDER = 19;
     private static final int CHANGES_FUZZYSTRMATCH = 19;
     /** Older B-trees of character(n) and oidvector keep the flag that allows it, and amcheck reports them. */
     private static final int LIMITS_DEDUPLICATION = 19;
     private static final int SETS_EXPRESSIONS = 17;
     private static final int MOST_STATEMENTS = 40;
+    private static final String ALWAYS_AFFECTED = "Any version may split words with rare combining marks differently,"
+            + " also in the text-search configuration simple, and has other rules for unaccent.";
+    private static final List<Change> CHANGES = List.of(
+            new Change(16, "Text search keeps invisible characters within a word, such as the soft hyphen, the Persian"
+                    + " non-joiner and the marks of writing direction."),
+            new Change(FOLDS_BY_PROVIDER, "Some words have other stems. Letters outside ASCII, and the Turkish I, may"
+                    + " be folded differently in ltree and, depending on the locale, in text search and trigrams."
+                    + " With the builtin provider, citext folds the letters that are new in Unicode."),
+            new Change(CLASSIFIES_BY_PROVIDER, "Some words have other stems, or other codes in fuzzystrmatch. With ICU"
+                    + " or the builtin provider, other characters outside ASCII count as letters and digits in text"
+                    + " search and trigrams. With the builtin provider, citext and ltree fold the letters that are new"
+                    + " in Unicode. B-trees of character(n) and oidvector no longer deduplicate."));
     private static final List<String> TEXT_SEARCH = List.of("to_tsvector", "json_to_tsvector", "jsonb_to_tsvector",
             "to_tsquery", "plainto_tsquery", "phraseto_tsquery", "websearch_to_tsquery", "ts_lexize", "ts_headline");
     private static final List<String> FUZZYSTRMATCH =
             List.of("soundex", "text_soundex", "difference", "metaphone", "dmetaphone", "dmetaphone_alt");
+    /** The libc locales of ISO 8859-9 have a dotless I. The builtin locale C folds only ASCII. */
     private static final String TRAITS = """
-            SELECT coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') <> 'c', EXISTS (SELECT FROM pg_ts_config_map
-                JOIN pg_ts_dict x ON x.oid = mapdict JOIN pg_ts_template t ON t.oid = dicttemplate
-                WHERE tmplname = 'unaccent')
-            FROM pg_database d WHERE datname = current_database()""";
+            SELECT provider <> 'c', datctype ~ '^(ku|tr)_' AND pg_encoding_max_length(encoding) = 1,
+              datctype NOT IN ('C', 'POSIX'), provider = 'b' AND to_jsonb(d) ->> 'datlocale' <> 'C'
+            FROM pg_database d, coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') provider
+            WHERE datname = current_database()""";
     /**
-     * Every version has other rules for unaccent. The configuration simple has neither those nor a stemmer. The last
-     * column is a generation expression that can be set again: it is short, needs no escapes when it is printed, and
-     * would not replace another one in a child table.
+     * Text search and unaccent count in every upgrade, since release notes omit some of their changes. A pattern of
+     * ltree stores the hashes of its folded labels. The last column is a generation expression that can be set again:
+     * it is short, needs no escapes when it is printed, and would not replace another one in a child table.
      */
     private static final String AFFECTED = """
             WITH RECURSIVE given AS (
-              SELECT ?::text[] AS functions, ?::bool AS searches, ?::bool AS folds, ?::bool AS deduplicates
+              SELECT ?::text[] AS functions, ?::bool AS trigrams, ?::bool AS trees, ?::bool AS citext,
+                ?::bool AS deduplicates
             ), definitions (catalog, id, attnum, body) AS (
               SELECT 'pg_proc', oid, 0, CASE prosrc WHEN '' THEN pg_get_functiondef(oid) ELSE prosrc END
                 FROM pg_proc WHERE oid >= 16384 AND probin IS NULL
@@ -54,9 +71,7 @@ final class StaleValues {
                 FROM pg_attrdef JOIN pg_attribute ON attrelid = adrelid AND attnum = adnum WHERE attgenerated = 's'
               UNION ALL SELECT 'pg_class', oid, 0, pg_get_viewdef(oid) FROM pg_class WHERE relkind = 'm'
             ), texts AS MATERIALIZED (
-              SELECT catalog, id, attnum, CASE WHEN folds THEN lower(body) ELSE regexp_replace(lower(body),
-                  'to_ts(?:vector|query)\\s*\\(\\s*''(?:pg_catalog\\.)?simple''', '(', 'g') END AS body
-                FROM definitions, given
+              SELECT catalog, id, attnum, lower(body) AS body FROM definitions
             ), changed (catalog, id, attnum) AS (
               SELECT 'pg_proc', oid, 0 FROM pg_proc, given WHERE proname = ANY (functions) OR probin ~ 'unaccent$'
               UNION SELECT t.catalog, t.id, t.attnum
@@ -64,15 +79,31 @@ final class StaleValues {
                 ON CASE WHEN strpos(body, lower(proname)) > 0 THEN body ~ ('(?:^|\\W)'
                   || regexp_replace(lower(proname), '[][\\\\^$.|?*+(){}]', '\\\\\\&', 'g') || '"?\\s*\\(') END
             ), searchable AS (
-              SELECT unnest(ARRAY[oid, typarray]) AS type FROM pg_type, given
-                WHERE searches AND typoutput IN ('tsvectorout'::regproc, 'tsqueryout'::regproc)
+              SELECT unnest(ARRAY[t.oid, typarray]) AS type, proname ~ '^l' AS is_pattern
+                FROM pg_type t JOIN pg_proc p ON p.oid = typoutput, given
+                WHERE proname IN ('tsvectorout', 'tsqueryout') OR trees AND proname IN ('lquery_out', 'ltxtq_out')
+            ), parts (whole, part) AS (
+              SELECT oid, unnest(ARRAY[typelem, typbasetype]) FROM pg_type
+              UNION ALL SELECT reltype, atttypid FROM pg_class c JOIN pg_attribute ON attrelid = c.oid AND attnum > 0
+                WHERE reltype <> 0
+              UNION ALL SELECT unnest(ARRAY[rngtypid, (to_jsonb(r) ->> 'rngmultitypid')::oid]), rngsubtype
+                FROM pg_range r
+            ), caseless (type) AS (
+              SELECT oid FROM pg_type, given WHERE citext AND typname = 'citext'
+              UNION SELECT whole FROM parts JOIN caseless ON part = type
             ), found (id, attnum) AS (
               SELECT id, attnum FROM changed WHERE catalog = 'pg_class'
               UNION SELECT attrelid, CASE relkind WHEN 'm' THEN 0 ELSE attnum END
                 FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN searchable ON type = atttypid
-                WHERE relkind IN ('r', 'p', 'm') AND attgenerated = ''
+                WHERE relkind IN ('r', 'p', 'm') AND (attgenerated = '' OR attgenerated = 's' AND is_pattern)
+              UNION SELECT indexrelid, 0 FROM pg_index CROSS JOIN generate_series(0, indnkeyatts - 1) place
+                JOIN pg_attribute ON attrelid = CASE indkey[place] WHEN 0 THEN indexrelid ELSE indrelid END
+                  AND attnum = CASE indkey[place] WHEN 0 THEN place + 1 ELSE indkey[place] END
+                JOIN caseless ON type = atttypid
               UNION SELECT indexrelid, 0 FROM pg_index JOIN pg_opclass o ON o.oid = ANY (indclass), given
-                WHERE folds AND opcname IN ('gin_trgm_ops', 'gist_trgm_ops')
+                WHERE trigrams AND opcname IN ('gin_trgm_ops', 'gist_trgm_ops')
+                  OR trees AND opcname IN ('gist_ltree_ops', 'gist__ltree_ops')
+                  OR opcintype IN (SELECT type FROM caseless)
                   OR deduplicates AND indexrelid >= 16384 AND indnatts = indnkeyatts
                     AND opcintype IN ('bpchar'::regtype, 'oidvector'::regtype)
                     AND opcmethod = (SELECT oid FROM pg_am WHERE amname = 'btree')
@@ -105,6 +136,10 @@ final class StaleValues {
 
     private enum Kind { COLUMN, VIEW, INDEX, EXCLUSION }
 
+    /** What a version computes differently from the one before it. */
+    private record Change(int version, String affected) {
+    }
+
     private StaleValues() {
     }
 
@@ -125,15 +160,20 @@ final class StaleValues {
 
     private static List<List<String>> affected(Order order, PatientSession session) throws SQLException {
         List<String> traits = session.rows(TRAITS).get(0);
-        boolean isChanged = CHANGE_TEXT_SEARCH.stream().anyMatch(version -> passes(order, version));
-        boolean folds = isChanged && traits.get(0).equals("t");
-        boolean searches = isChanged || traits.get(1).equals("t");
-        List<String> functions = new ArrayList<>(searches ? TEXT_SEARCH : List.of());
+        boolean hasOwnProvider = traits.get(0).equals("t");
+        boolean hasDotlessI = traits.get(1).equals("t");
+        boolean hasLibcLocale = traits.get(2).equals("t");
+        boolean foldsAnew = passes(order, FOLDS_BY_PROVIDER);
+        boolean hasNewUnicode = traits.get(3).equals("t"); // only the builtin provider uses PostgreSQL's own data
+        boolean trigrams = (foldsAnew && hasDotlessI)
+                || (hasOwnProvider && (foldsAnew || passes(order, CLASSIFIES_BY_PROVIDER)));
+        boolean trees = hasNewUnicode || (foldsAnew && (hasOwnProvider || hasLibcLocale));
+        List<String> functions = new ArrayList<>(TEXT_SEARCH);
         if (passes(order, CHANGES_FUZZYSTRMATCH)) {
             functions.addAll(FUZZYSTRMATCH);
         }
         return CatalogRows.query(query -> session.rows(query, "{" + String.join(",", functions) + "}",
-                Boolean.toString(searches), Boolean.toString(folds),
+                Boolean.toString(trigrams), Boolean.toString(trees), Boolean.toString(hasNewUnicode),
                 Boolean.toString(passes(order, LIMITS_DEDUPLICATION))), AFFECTED, 6);
     }
 
@@ -171,6 +211,8 @@ final class StaleValues {
                 + " compute that column. Setting an expression blocks reads and writes while the table is rewritten."
                 + " An update fires your triggers, sends every row to logical consumers, and fails on a published"
                 + " table without a replica identity."));
+        remarks.add(ALWAYS_AFFECTED + CHANGES.stream().filter(change -> passes(order, change.version()))
+                .map(change -> " In " + change.version() + ": " + change.affected()).collect(Collectors.joining()));
         int room = MOST_STATEMENTS;
         for (Map.Entry<String, List<String>> database : statements.entrySet()) {
             List<String> shown = database.getValue().subList(0, Math.min(room, database.getValue().size()));

@@ -26,7 +26,7 @@ CREATE TABLE words AS SELECT point, 'xa' || letter || 'b' || letter AS word FROM
     UNION SELECT ('x' || lpad(hex, 8, '0'))::bit(32)::int FROM unnest(string_to_array(
       '2D 49 5F 69 AD B2 B5 C4 DF 130 131 149 17F 1C5 301 345 3A3 3C2 416 436 5D0 627 660 93E 94D E31 10D0 13A0 1C89'
       ' 1E9E 2003 200B 200C 200D 200F 2126 212A 2160 24B6 3000 3042 4E2D FB01 FEFF FF21 10400 1F600'
-      ' 19B 264 295 A7CB A7CE A7D2 A7DC 10D50 16EA0', ' ')) hex
+      ' 19B 264 295 898 A7CB A7CE A7D2 A7DC 10D50 16EA0', ' ')) hex
   ) points (point), letter(point) WHERE letter IS NOT NULL;
 
 CREATE TYPE pair AS (word text, number int);

@@ -200,6 +200,19 @@ class StaleValuesIT extends TwoMembers {
     }
 
     @Test
+    void trigramsAreNamedIn19ForAnEucEncoding() throws Exception {
+        start(initdb(17));
+        List<String> databases = List.of("latin1", "euc_jp");
+        for (String database : databases) {
+            run("postgres", "CREATE DATABASE " + database + " TEMPLATE template0 ENCODING " + database);
+            run(database, "SET search_path = public; CREATE EXTENSION pg_trgm; CREATE TABLE t (a text);"
+                    + " CREATE INDEX ON t USING gin (a gin_trgm_ops)");
+        }
+        assertEquals(Set.of(), StaleValues.find(order(17, 18), server.target(), databases).keySet());
+        assertEquals(Set.of("euc_jp"), StaleValues.find(order(18, 19), server.target(), databases).keySet());
+    }
+
+    @Test
     void thePlanSaysWhichWordsAreAffected() {
         Map<String, List<String>> statements = Map.of("a", List.of("x"));
         String older = StaleValues.remarks(order(15, 17), statements).toString();

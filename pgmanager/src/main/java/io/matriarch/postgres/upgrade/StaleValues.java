@@ -38,10 +38,11 @@ final class StaleValues {
             new Change(FOLDS_BY_PROVIDER, "Some words have other stems. Letters outside ASCII, and the Turkish I, may"
                     + " be folded differently in ltree and, depending on the locale, in text search and trigrams."
                     + " With the builtin provider, citext folds the letters that are new in Unicode."),
-            new Change(CLASSIFIES_BY_PROVIDER, "Some words have other stems, or other codes in fuzzystrmatch. With ICU"
-                    + " or the builtin provider, other characters outside ASCII count as letters and digits in text"
-                    + " search and trigrams. With the builtin provider, citext and ltree fold the letters that are new"
-                    + " in Unicode. B-trees of character(n) and oidvector no longer deduplicate."));
+            new Change(CLASSIFIES_BY_PROVIDER, "Some words have other stems, or other codes in fuzzystrmatch. With ICU,"
+                    + " the builtin provider or an EUC encoding, other characters outside ASCII count as letters and"
+                    + " digits in text search and trigrams. With the builtin provider, citext and ltree fold the"
+                    + " letters that are new in Unicode."
+                    + " B-trees of character(n) and oidvector no longer deduplicate."));
     private static final List<String> TEXT_SEARCH = List.of("to_tsvector", "json_to_tsvector", "jsonb_to_tsvector",
             "to_tsquery", "plainto_tsquery", "phraseto_tsquery", "websearch_to_tsquery", "ts_lexize", "ts_headline");
     private static final List<String> FUZZYSTRMATCH =
@@ -49,7 +50,8 @@ final class StaleValues {
     /** The libc locales of ISO 8859-9 have a dotless I. The builtin locale C folds only ASCII. */
     private static final String TRAITS = """
             SELECT provider <> 'c', datctype ~ '^(ku|tr)_' AND pg_encoding_max_length(encoding) = 1,
-              datctype NOT IN ('C', 'POSIX'), provider = 'b' AND to_jsonb(d) ->> 'datlocale' <> 'C'
+              datctype NOT IN ('C', 'POSIX'), provider = 'b' AND to_jsonb(d) ->> 'datlocale' <> 'C',
+              pg_encoding_to_char(encoding) ~ '^EUC'
             FROM pg_database d, coalesce(to_jsonb(d) ->> 'datlocprovider', 'c') provider
             WHERE datname = current_database()""";
     /**
@@ -163,10 +165,11 @@ final class StaleValues {
         boolean hasOwnProvider = traits.get(0).equals("t");
         boolean hasDotlessI = traits.get(1).equals("t");
         boolean hasLibcLocale = traits.get(2).equals("t");
-        boolean foldsAnew = passes(order, FOLDS_BY_PROVIDER);
         boolean hasNewUnicode = traits.get(3).equals("t"); // only the builtin provider uses PostgreSQL's own data
-        boolean trigrams = (foldsAnew && hasDotlessI)
-                || (hasOwnProvider && (foldsAnew || passes(order, CLASSIFIES_BY_PROVIDER)));
+        boolean isEuc = traits.get(4).equals("t");
+        boolean foldsAnew = passes(order, FOLDS_BY_PROVIDER);
+        boolean trigrams = (foldsAnew && (hasOwnProvider || hasDotlessI))
+                || (passes(order, CLASSIFIES_BY_PROVIDER) && (hasOwnProvider || isEuc));
         boolean trees = hasNewUnicode || (foldsAnew && (hasOwnProvider || hasLibcLocale));
         List<String> functions = new ArrayList<>(TEXT_SEARCH);
         if (passes(order, CHANGES_FUZZYSTRMATCH)) {

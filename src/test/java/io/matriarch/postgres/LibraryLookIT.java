@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +56,48 @@ class LibraryLookIT extends TwoMembers {
         Libraries changed = look.at(settings);
         assertEquals(List.of(new Use("gone", Use.EXTENSION, "pg_trgm", "third")), changed.uses());
         assertFalse(changed.installed().contains("gone"));
+    }
+
+    @Test
+    void whatARoleOrDatabasePreloadsIsInUse() throws Exception {
+        ServerSettings settings = serverWith();
+        a.sql("CREATE DATABASE latin TEMPLATE template0 ENCODING 'LATIN1'");
+        a.sql("ALTER SYSTEM SET local_preload_libraries = everybody");
+        try (Connection connection = open(settings, "latin"); Statement statement = connection.createStatement()) {
+            statement.execute("""
+                    CREATE ROLE "thé" LOGIN; CREATE ROLE app LOGIN; CREATE ROLE team;
+                    ALTER ROLE "thé" SET session_preload_libraries = auto_explain, '$libdir/gone.so', 'one, name';
+                    ALTER ROLE app IN DATABASE latin SET local_preload_libraries = own, '/etc/refused', '';
+                    ALTER ROLE app SET local_preload_libraries = 'é';
+                    ALTER ROLE team SET session_preload_libraries = never;
+                    ALTER DATABASE latin SET local_preload_libraries = '$libdir/plugins/all'""");
+        }
+        Libraries found = look.at(settings);
+        String ofRole = "session_preload_libraries of the role th\uFFFD";
+        assertEquals(Set.of(new Use("auto_explain", "login setting", ofRole, ""),
+                new Use("gone", "login setting", ofRole, ""), new Use("one, name", "login setting", ofRole, ""),
+                new Use("$libdir/plugins/own", "login setting", "local_preload_libraries of the role app", "latin"),
+                new Use("$libdir/plugins/all", "login setting", "local_preload_libraries", "latin"),
+                new Use("$libdir/plugins/everybody", "login setting", "local_preload_libraries", "")),
+                Set.copyOf(found.uses()));
+        assertEquals(List.of("auto_explain"),
+                found.uses().stream().map(Use::library).filter(found.installed()::contains).toList());
+    }
+
+    @Test
+    void aLoginSucceedsOnceThePreloadedLibraryIsInstalled() throws Exception {
+        ServerSettings settings = serverWith("shop");
+        String library = directory.resolve("own").toString();
+        a.sql("ALTER DATABASE shop SET session_preload_libraries = '" + library + "'");
+        Libraries lacking = look.at(settings);
+        assertEquals(List.of(library), lacking.uses().stream().map(Use::library).toList());
+        assertFalse(lacking.installed().contains(library));
+        assertThrows(SQLException.class, () -> open(settings, "shop").close());
+
+        Files.copy(Path.of(a.ask("SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'"), "auto_explain.so"),
+                Path.of(library + ".so"));
+        assertTrue(look.at(settings).installed().contains(library));
+        open(settings, "shop").close();
     }
 
     @Test

@@ -83,6 +83,12 @@ class UpgradePitfallsIT {
             assertSays(refusal(nodes, NEWEST), "In the rehearsal", "checkpoints_timed");
             nodes.sql("DROP VIEW checkpoints", "CREATE ROLE tester", "ALTER ROLE tester SET force_parallel_mode = on");
             assertSays(refusal(nodes, NEWEST), "In the rehearsal", "force_parallel_mode", "RESET it");
+            nodes.sql("ALTER ROLE tester RESET ALL", "ALTER ROLE tester LOGIN",
+                    "ALTER ROLE tester SET session_preload_libraries = auto_explain, adminpack");
+            assertSays(refusal(nodes, NEWEST), "cannot load the library adminpack",
+                    "remove it from session_preload_libraries of the role tester");
+            nodes.sql("ALTER ROLE tester SET session_preload_libraries = auto_explain");
+            nodes.succeed("upgrade", "--to", NEWEST, "--plan");
 
             assertEquals(started, nodes.sql("SELECT pg_postmaster_start_time()"));
             cluster.assertNothingLost();

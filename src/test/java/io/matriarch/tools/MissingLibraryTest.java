@@ -72,6 +72,23 @@ class MissingLibraryTest {
     }
 
     @Test
+    void aLibraryThatARolePreloadsIsCriticalUnlessNoMemberHasIt() {
+        String login = """
+                {"library": "vector", "kind": "login setting", "name": "session_preload_libraries of the role app",
+                 "database": ""}""";
+        has("a", BOTH, login);
+        has("c", BOTH, login);
+        assertTrue(run(0, "switchover", "--candidate", "b", "--plan").contains("Warning: b: The library vector is not"
+                + " installed, but the login setting session_preload_libraries of the role app needs it: such logins"
+                + " fail on this member."), world.out());
+        assertFalse(run(2, "doctor").contains("No database is known to use"), world.out());
+        has("b", BOTH, login);
+        assertTrue(run(0, "doctor").contains("no findings"), world.out());
+        has("a", BOTH, login.replace("vector", "typo"));
+        assertTrue(run(1, "doctor").contains("WARNING library-missing a, b, c"), world.out());
+    }
+
+    @Test
     void anUnusedLibraryIsAHintAndALeftoverFunctionAWarning() {
         has("a", BOTH, "");
         has("c", BOTH, "");

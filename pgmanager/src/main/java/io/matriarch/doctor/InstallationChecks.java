@@ -57,7 +57,8 @@ public final class InstallationChecks {
                 .forEach(use -> lacking.putIfAbsent(use.library(), use));
         List<Finding> found = new ArrayList<>();
         for (Use use : lacking.values()) {
-            boolean isLeftover = use.kind().equals(Use.FUNCTION) && !elsewhere.contains(use.library());
+            boolean mayBeUnused = use.kind().equals(Use.FUNCTION) || use.kind().equals(Use.LOGIN);
+            boolean isLeftover = mayBeUnused && !elsewhere.contains(use.library());
             boolean isMinor = isLeftover || use.kind().equals(Use.SLOT) || !mayLead(view, name);
             found.add(library(name, use, isMinor ? Severity.WARNING : Severity.CRITICAL));
         }
@@ -80,6 +81,7 @@ public final class InstallationChecks {
                 + (use.database().isEmpty() ? "" : " in the database " + use.database());
         String effect = switch (use.kind()) {
             case Use.SETTING -> "PostgreSQL fails the next time that it loads it";
+            case Use.LOGIN -> "such logins fail on this member";
             case Use.SLOT -> "its consumer cannot read from this member";
             default -> "statements that use it fail on this member";
         };

@@ -41,7 +41,7 @@ public record InstallationFacts(List<MissingProgram> programs, Optional<Librarie
      *
      * @param library  a name without suffix, or a path
      * @param kind     one of the constants, which are also words for people
-     * @param database the first database with this use; empty for a slot or a setting
+     * @param database the first database with this use; empty for a slot, or a setting of all databases
      */
     public record Use(String library, String kind, String name, String database) {
 
@@ -49,6 +49,8 @@ public record InstallationFacts(List<MissingProgram> programs, Optional<Librarie
         public static final String FUNCTION = "function";
         public static final String SLOT = "slot";
         public static final String SETTING = "setting";
+        /** What a role or a database preloads, and the server's {@code local_preload_libraries}. */
+        public static final String LOGIN = "login setting";
 
         /** Returns whether every member needs it. A setting, and what a path means, can differ between them. */
         boolean isShared() {

@@ -59,6 +59,7 @@ public final class LibraryLook {
             WHERE name IN ('shared_preload_libraries', 'session_preload_libraries') AND btrim(item, ' "') <> ''
             UNION ALL SELECT plugin::text, 'slot', slot_name::text FROM pg_replication_slots
             WHERE plugin IS NOT NULL AND NOT temporary""";
+    private static final String OF_LOGINS = "SELECT library, setting, database FROM (" + LoginLibraries.ALL + ") l";
     private static final String OF_DATABASE = """
             SELECT DISTINCT ON (probin) probin, CASE WHEN extname IS NULL THEN 'function' ELSE 'extension' END,
               coalesce(extname, proname)::text
@@ -99,6 +100,9 @@ public final class LibraryLook {
             libdir = LocalSql.ask(connection, "SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR'").orElseThrow();
             searched = LocalSql.ask(connection, "SHOW dynamic_library_path").orElse("");
             uses.addAll(uses(connection, OF_DATABASE, target.database()));
+            for (List<String> row : CatalogRows.query(CatalogRows.on(connection), OF_LOGINS, 3)) {
+                uses.add(new Use(name(row.get(0)), Use.LOGIN, row.get(1), row.get(2)));
+            }
             uses.addAll(uses(connection, OF_SERVER, ""));
             for (List<String> row : CatalogRows.on(connection).rows(DATABASES)) {
                 String name = CatalogText.decode(row.get(1));

@@ -8,12 +8,14 @@ import io.matriarch.ha.SlotSettings;
 import io.matriarch.ha.UpgradeFiles.Phase;
 import io.matriarch.postgres.ArchiveBacklog;
 import io.matriarch.postgres.CarriedFiles;
+import io.matriarch.postgres.CatalogRows;
 import io.matriarch.postgres.ConfigurationFiles;
 import io.matriarch.postgres.Connections;
 import io.matriarch.postgres.ControlFile;
 import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.FittingPrograms;
 import io.matriarch.postgres.KnownParameters;
+import io.matriarch.postgres.LoginLibraries;
 import io.matriarch.postgres.Mounts;
 import io.matriarch.postgres.OldData;
 import io.matriarch.postgres.OperationFailedException;
@@ -52,6 +54,9 @@ final class UpgradeCheck {
     private static final long SPARE_BYTES = 500L << 20;
     /** The catalogs exist in both scratch clusters, their WAL, and the dump. */
     private static final int COPIES_OF_CATALOGS = 4;
+    /** A role cannot prevent an upgrade by naming a library that the old version lacks too. */
+    private static final String PRELOADED = "SELECT library, setting, database FROM (" + LoginLibraries.ALL
+            + ") l WHERE NOT is_local OR " + LoginLibraries.IS_INSTALLED;
 
     private final UpgradeHome home;
     private final ConfigurationFiles files;
@@ -210,7 +215,7 @@ final class UpgradeCheck {
             KnownParameters known = KnownParameters.unhurried(next, home.scratch());
             UpgradeSettings configuration = UpgradeSettings.of(files, settings, cluster.control(), known);
             rejectedSettings(known);
-            serve(cluster, next, configuration);
+            serve(cluster, next, configuration, preloaded(local));
             return isPrimary() ? rehearse(cluster, next, configuration, local) : Optional.empty();
         } finally {
             ScratchCluster.clear(home, programs, settings);
@@ -234,8 +239,20 @@ final class UpgradeCheck {
         return took;
     }
 
+    /** Returns the libraries that logins load, each with the setting that names it. */
+    private static Map<String, String> preloaded(Connections.Target local) throws SQLException {
+        Map<String, String> preloaded = new TreeMap<>();
+        try (PatientSession session = PatientSession.open(local)) {
+            for (List<String> row : CatalogRows.query(session::rows, PRELOADED, 3)) {
+                preloaded.put(row.get(0), row.get(1) + (row.get(2).isEmpty() ? "" : " in the database " + row.get(2)));
+            }
+        }
+        return preloaded;
+    }
+
     /** Starts the new version as this member would. */
-    private void serve(ScratchCluster cluster, Programs next, UpgradeSettings configuration)
+    private void serve(ScratchCluster cluster, Programs next, UpgradeSettings configuration,
+                       Map<String, String> preloaded)
             throws OperationFailedException, IOException, SQLException {
         UpgradeInventory has = cluster.has();
         Path data = home.scratch().resolve("trial");
@@ -249,8 +266,9 @@ final class UpgradeCheck {
                     "SELECT name, default_version FROM pg_available_extensions").stream()
                     .collect(Collectors.toMap(row -> row.get(0), row -> row.get(1), (one, other) -> one)), isPrimary());
             for (String library : has.libraries()) {
-                load(session, library);
+                load(session, library, "drop its functions");
             }
+            preloaded.forEach((library, setting) -> load(session, library, "remove it from " + setting));
         }
         server.stop();
         Map<String, String> access = new TreeMap<>(configuration.before());
@@ -277,12 +295,12 @@ final class UpgradeCheck {
         }
     }
 
-    private void load(PatientSession session, String library) {
+    private void load(PatientSession session, String library, String alternative) {
         try {
             session.rows("LOAD '" + library.replace("'", "''") + "'");
         } catch (SQLException e) {
             found.obstacle("PostgreSQL " + order.to() + " cannot load the library " + library + " ("
-                    + e.getMessage().lines().findFirst().orElse("") + "). Install it, or drop its functions.");
+                    + e.getMessage().lines().findFirst().orElse("") + "). Install it, or " + alternative + ".");
         }
     }
 }

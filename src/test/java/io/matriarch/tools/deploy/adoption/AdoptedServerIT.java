@@ -95,10 +95,12 @@ class AdoptedServerIT {
             sql("postgres", "ALTER SYSTEM SET tcp_keepalives_count = 7");
             assertFalse(configuration(read()).dynamic().toString().contains("tcp_keepalives"));
 
+            sql("postgres", "CREATE ROLE traced LOGIN; ALTER ROLE traced SET session_preload_libraries = auto_explain");
             ServerNeeds needs = needsDespiteUnreadableDatabases();
             checkSessionsDespiteSettings(data);
             assertEquals(List.of(space.toString()), List.copyOf(needs.directories()));
             assertTrue(needs.files().stream().anyMatch(file -> file.endsWith("/pgoutput.so")), needs::toString);
+            assertTrue(needs.files().stream().anyMatch(file -> file.endsWith("/auto_explain.so")), needs::toString);
             ShellHosts.local(needs.check(), "");
             needs.locales().add("xx_XX.UTF-8");
             assertTrue(assertThrows(CtlError.class, () -> ShellHosts.local(needs.check(), "")).getMessage().contains("the locale xx_XX.UTF-8 is missing"));

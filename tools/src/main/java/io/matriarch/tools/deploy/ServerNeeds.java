@@ -1,6 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Internal;
+import io.matriarch.postgres.LoginLibraries;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,12 +34,14 @@ public record ServerNeeds(SortedSet<String> files, SortedSet<String> locales, So
                 AND current_setting('ssl')::bool),
               'libraries', ARRAY(SELECT btrim(unnest(string_to_array(setting, ',')), ' "') FROM pg_settings
                 WHERE name IN ('shared_preload_libraries', 'session_preload_libraries', 'archive_library')
+                UNION SELECT library FROM (%s) l WHERE library ~ '^/' OR %s
                 UNION SELECT plugin::text FROM pg_replication_slots WHERE plugin IS NOT NULL),
               'locales', ARRAY(SELECT unnest(ARRAY[datcollate::text, datctype::text]) FROM pg_database
                 UNION SELECT setting FROM pg_settings WHERE name ~ '^lc_' AND setting <> ''),
               'directories', ARRAY(SELECT pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) ~ '^/'
                 UNION SELECT setting FROM pg_settings WHERE name = 'log_directory' AND setting ~ '^/'
-                AND current_setting('logging_collector')::bool))""".formatted(Databases.SQL);
+                AND current_setting('logging_collector')::bool))"""
+            .formatted(Databases.SQL, LoginLibraries.ALL, LoginLibraries.IS_INSTALLED);
     private static final String OF_DATABASE = "SELECT json_build_object('libraries', ARRAY(SELECT DISTINCT probin FROM pg_proc WHERE probin <> ''))";
 
     /**

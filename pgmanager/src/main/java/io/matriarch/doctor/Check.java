@@ -123,7 +123,8 @@ public enum Check {
     STANDBY_PARAMS,
     /**
      * Critical: A member lacks the library of an extension, a C function or a preload setting. Warning: It has the tag
-     * {@code nofailover}, the library is a slot's plugin, or no member has that of a function outside an extension.
+     * {@code nofailover}, the library is a slot's plugin, or no member has that of a role, a database or a function
+     * outside an extension.
      * Hint: It lacks [another library](monitoring.md#missing-libraries) that the leader has.
      */
     LIBRARY_MISSING,

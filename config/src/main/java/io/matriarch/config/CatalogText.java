@@ -10,6 +10,9 @@ import java.util.HexFormat;
 @Internal
 public final class CatalogText {
 
+    /** The condition for a row of {@code pg_db_role_setting} that is not read. Any role can store a gigabyte there. */
+    public static final String IS_OVERSIZED = "pg_column_size(setconfig) > 32768";
+
     private static final char REPLACEMENT = '\uFFFD';
 
     private CatalogText() {

@@ -18,9 +18,6 @@ import java.util.stream.IntStream;
 @Internal
 public final class CatalogRows {
 
-    /** The condition for a row of {@code pg_db_role_setting} that is not read. Any role can store a gigabyte there. */
-    static final String IS_OVERSIZED = "pg_column_size(setconfig) > 32768";
-
     private static final Set<String> CONVERSION_ERRORS = Set.of("22021", "22P05");
 
     private CatalogRows() {

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import io.matriarch.config.CatalogText;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,7 +18,7 @@ final class CommitSettings {
     private static final Logger LOG = LoggerFactory.getLogger(CommitSettings.class);
     private static final String LOCK_TIMEOUT = "SELECT set_config('lock_timeout', '20ms', true);";
     /** The settings of roles and databases. A row that is not read counts as the worst case. */
-    private static final String ITEMS = "pg_db_role_setting, unnest(CASE WHEN " + CatalogRows.IS_OVERSIZED
+    private static final String ITEMS = "pg_db_role_setting, unnest(CASE WHEN " + CatalogText.IS_OVERSIZED
             + " THEN '{synchronous_commit=off}' ELSE setconfig END) item";
     private static final String COMMITS_AWAIT_FLUSH = """
             SELECT EXISTS (SELECT FROM pg_settings WHERE name = 'synchronous_commit'

@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.config.CatalogText;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.ToolSettings;
 import io.matriarch.doctor.SettingOverride;
@@ -34,7 +35,7 @@ final class OverrideLook {
               coalesce(rolname::text, ''), coalesce(datname::text, '')
              FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole
               LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) item WHERE NOT %s LIMIT 2000)
-            """.formatted(CatalogRows.IS_OVERSIZED);
+            """.formatted(CatalogText.IS_OVERSIZED);
 
     private final ServerSettings settings;
     private final PostgresRole role;

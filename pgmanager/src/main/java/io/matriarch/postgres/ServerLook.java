@@ -68,7 +68,7 @@ final class ServerLook {
              'clients', (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'),
              'remote_clients', (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND client_addr IS NOT NULL
                AND NOT client_addr <<= '127.0.0.0/8' AND client_addr <> '::1' AND client_addr IS DISTINCT FROM inet_server_addr()))
-            """.replace("IS_OVERSIZED", CatalogRows.IS_OVERSIZED);
+            """.replace("IS_OVERSIZED", CatalogText.IS_OVERSIZED);
     private static final String DATABASES = "SELECT oid, " + CatalogText.encoded("datname") + ", (SELECT"
             + " string_agg(slot_name, ' ') FROM pg_replication_slots WHERE datoid = d.oid) FROM pg_database d";
 
@@ -104,7 +104,7 @@ final class ServerLook {
                 databases.add(new UnreadableRows.Database(Long.parseLong(row.get(0)), slots));
             }
         }
-        String oversized = "SELECT count(*) FROM pg_db_role_setting WHERE " + CatalogRows.IS_OVERSIZED;
+        String oversized = "SELECT count(*) FROM pg_db_role_setting WHERE " + CatalogText.IS_OVERSIZED;
         return new UnreadableRows(databases, Long.parseLong(LocalSql.ask(connection, oversized).orElseThrow()));
     }
 

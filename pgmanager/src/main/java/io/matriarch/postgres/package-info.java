@@ -18,7 +18,7 @@
  * <li>What the doctor asks (on sessions of its own): {@link PostgresFactFinder}, {@link ServerLook}, {@link HbaLook}, {@link BackupTool}, {@link WaitingSettings},
  * {@link LastFailures}, {@link LogEntries}, {@link LogLook},
  * {@link StartTrial}, {@link OverrideLook}, {@link OtherSiteServers}, {@link OtherSitePrimary},
- * {@link LibraryLook}, {@link LoginLibraries}, {@link ConfiguredPrograms}
+ * {@link LibraryLook}, {@link ConfiguredPrograms}
  * <li>Long operations (one at a time, on a thread of their own): {@link OperationRunner}, {@link Work}, {@link Operations},
  * {@link BlockingArchiveCommands},
  * {@link Starter}, {@link Drain}, {@link DrainFlagSession}, {@link ClientSessions}, {@link OwnSessions},

@@ -1,7 +1,7 @@
 package io.matriarch.tools.deploy;
 
 import io.matriarch.config.Internal;
-import io.matriarch.postgres.LoginLibraries;
+import io.matriarch.config.LoginLibraries;
 import io.matriarch.tools.setup.ShellWord;
 import java.nio.file.Path;
 import java.util.List;

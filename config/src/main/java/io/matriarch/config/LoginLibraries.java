@@ -1,6 +1,4 @@
-package io.matriarch.postgres;
-
-import io.matriarch.config.Internal;
+package io.matriarch.config;
 
 /** SQL for the libraries that sessions load at login, but that the agent's own session does not show. */
 @Internal
@@ -25,7 +23,7 @@ public final class LoginLibraries {
               LATERAL (SELECT parts[1] AS name, parts[1] ~ '^local' AS is_local) parameter,
               concat(CASE WHEN is_local AND entry !~ '/' THEN '$libdir/plugins/' END, entry) library
             WHERE length(entry) BETWEEN 1 AND 200 AND (NOT is_local OR library ~ '^[$]libdir/plugins/[^/]+$')
-            ORDER BY is_local, library, rolname, datname LIMIT 200""".formatted(CatalogRows.IS_OVERSIZED);
+            ORDER BY is_local, library, rolname, datname LIMIT 200""".formatted(CatalogText.IS_OVERSIZED);
 
     /** The condition for a row whose library is in the server's own library directory. */
     public static final String IS_INSTALLED = """

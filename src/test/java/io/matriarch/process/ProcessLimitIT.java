@@ -104,7 +104,7 @@ class ProcessLimitIT {
     }
 
     /** Sets the soft limit on processes of the agent alone, and returns the former one. */
-    private static String limit(LocalAgent agent, String processes) throws IOException, InterruptedException {
+    static String limit(LocalAgent agent, String processes) throws IOException, InterruptedException {
         String former = prlimit(agent, "--nproc", "--output=SOFT", "--noheadings");
         prlimit(agent, "--nproc=" + processes + ":");
         return former;

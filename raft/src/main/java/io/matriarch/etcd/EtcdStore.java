@@ -9,6 +9,7 @@ import io.matriarch.config.EtcdConfig;
 import io.matriarch.config.HostPort;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.dcs.ReplicatedStore;
 import io.matriarch.etcd.Gateway.Repeat;
 import io.matriarch.store.Applied;
@@ -81,7 +82,7 @@ public final class EtcdStore implements ReplicatedStore {
      */
     public static EtcdStore connect(EtcdConfig given) throws IOException {
         EtcdConfig config = SrvRecords.resolved(given);
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(THREADS, THREADS, 20, TimeUnit.SECONDS,
+        ThreadPoolExecutor threads = new WorkerPool(THREADS, THREADS, 20, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(QUEUE), new OwnThread("etcd-client"));
         threads.allowCoreThreadTimeOut(true);
         HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECTING)

@@ -71,6 +71,10 @@ final class BusyPublisher implements AutoCloseable {
         }
     }
 
+    boolean hasSlot(String name) throws SQLException {
+        return sql("SELECT slot_name FROM pg_replication_slots WHERE slot_name = '" + name + "'").equals(name);
+    }
+
     private String sql(String... statements) throws SQLException {
         try (Connection connection = connect()) {
             return BackedUpCluster.run(connection, statements);

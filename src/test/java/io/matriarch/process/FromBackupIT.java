@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +146,35 @@ class FromBackupIT {
             clone.await("a failure of the archiver",
                     () -> !clone.sql("SELECT failed_count FROM pg_stat_archiver").equals(failures));
             assertEquals(before, listing(repository));
+        }
+    }
+
+    @Test
+    void theManualsRecipeGivesASubscriptionTheRowsSinceTheTarget() throws Exception {
+        Path repository = BackedUpCluster.directory(temp, "source-repository");
+        try (BusyPublisher publisher = new BusyPublisher(BackedUpCluster.directory(temp, "publisher"),
+                Program.POSTGRES.path().getParent())) {
+            try (BackedUpCluster source = source(repository)) {
+                publisher.feed(source);
+                source.succeed("backup", "now");
+                archive(source, "SELECT pg_create_restore_point('wanted')");
+                publisher.pause(source);
+            }
+            LocalCluster cluster = startingFrom(repository, BackedUpCluster.PASSPHRASE, "wanted");
+            try (BackedUpCluster clone = BackedUpCluster.asConfigured(cluster, 0)) {
+                String recipe = new ManualPage("backup.md").block("TRUNCATE")
+                        .replace("host=shop dbname=shop", clone.sql("SELECT subconninfo FROM pg_subscription"))
+                        .replace("items", "pauses").replace("sales", "everything");
+                clone.sql(recipe.split(";\n", -1));
+                clone.await("the tables are copied",
+                        () -> "t".equals(clone.sql("SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel")));
+                publisher.resume();
+                publisher.pause(clone);
+                try (Connection connection = clone.connect(clone.primary())) {
+                    assertEquals(publisher.digest(), BusyPublisher.ORDERS.on("the clone", connection));
+                }
+                assertTrue(publisher.hasSlot(BusyPublisher.SUBSCRIPTION), "the source's slot");
+            }
         }
     }
 

@@ -193,7 +193,8 @@ final class RestoreWatch {
             }
             if (!copy.subscriptions().isEmpty()) {
                 lines.add("  Subscriptions" + (restore.order().beside() ? ", which do not run in the copy: " : " that resume after the restore: ")
-                        + String.join(", ", copy.subscriptions()));
+                        + String.join(", ", copy.subscriptions()) + (restore.order().beside() ? ""
+                        : ". They skip what they have received since the target, so create them again."));
             }
         });
         lines.replaceAll(ControlCharacters::escape);

@@ -128,6 +128,15 @@ class BackupFormatsTest {
     }
 
     @Test
+    void theNewestTimelineOfTheRepository() throws IOException {
+        BackupReport report = new BackupReport(List.of("restore"), Optional.empty(), true, false, Optional.empty(),
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.of(TWO));
+        assertWritten("member-backup-timeline", List.of(Json.write(report.fields())));
+        ClusterView view = view(KEYS.member(NODE), golden("member-backup-timeline").get(0));
+        assertEquals(Optional.of(report), view.member(NODE).flatMap(BackupReport::of));
+    }
+
+    @Test
     void everyStoredConstantKeepsItsName() throws IOException {
         Map<String, List<String>> present = List.<Class<? extends Enum<?>>>of(Kind.class, Step.class, RestoreOperation.TargetKind.class, BackupReport.Fault.class,
                 BackupReport.Phase.class).stream().collect(Collectors.toMap(Class::getSimpleName,

@@ -7,6 +7,7 @@ import com.sun.management.ThreadMXBean;
 import io.matriarch.cluster.BackupCatalog;
 import io.matriarch.cluster.BackupCatalog.Backup;
 import io.matriarch.cluster.BackupCatalog.WalRun;
+import io.matriarch.cluster.BackupInventory;
 import io.matriarch.cluster.BackupReport;
 import io.matriarch.cluster.BackupReport.Fault;
 import io.matriarch.cluster.BackupReport.Problem;
@@ -195,6 +196,28 @@ class BackupPlannerTest {
     void aTimelineOfAPromotedCopyIsReported() {
         branches = List.of(new BackupCatalog.Branch(new Timeline(2), now, true, List.of(new BackupCatalog.Fork(FIRST, new Lsn(6 * SEGMENT)))));
         assertEquals(Optional.of(Fault.OTHER_TIMELINE), planner().obstacle().map(Problem::fault));
+    }
+
+    @Test
+    void anInheritedBackupOnAnEarlierTimelineIsFollowedByAFullOne() {
+        state = state.with(next -> next.stanza = next.stanza.map(stanza -> stanza.ownedBy("me")));
+        assertEquals(Optional.empty(), onSecondTimeline("me").next(), "a failover");
+        assertEquals(Optional.of(new BackupPlanner.TakeBackup(true,
+                "the newest backup is inherited, and on an earlier timeline", List.of())),
+                onSecondTimeline("a removed cluster").next());
+    }
+
+    private BackupPlanner onSecondTimeline(String ownerOfBackups) {
+        Timeline second = new Timeline(2);
+        BackupCatalog.Fork fork = new BackupCatalog.Fork(FIRST, new Lsn(9 * SEGMENT));
+        BackupInventory.BackupSet set =
+                new BackupInventory.BackupSet(List.of("F", "I"), now, 1, Optional.of(ownerOfBackups));
+        BackupCatalog catalog = new BackupCatalog(IDENTIFIER, SEGMENT, backups,
+                List.of(new BackupCatalog.Branch(second, now, false, List.of(fork))), wal,
+                Optional.of(new BackupInventory(true, List.of(set), Map.of(), Map.of(), List.of())));
+        return new BackupPlanner(now, view(), SETTINGS,
+                new BackupPlanner.Primary(PRIMARY, IDENTIFIER, second, tablespaces), Optional.of(catalog), problem,
+                backlog, false);
     }
 
     @Test

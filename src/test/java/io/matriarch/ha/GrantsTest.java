@@ -10,11 +10,14 @@ import static io.matriarch.ha.Situation.A;
 import static io.matriarch.ha.Situation.B;
 import static io.matriarch.ha.Situation.C;
 import static io.matriarch.ha.Situation.SYSTEM;
+import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.cluster.BackupCatalog;
+import io.matriarch.cluster.BackupReport;
+import io.matriarch.cluster.BackupReport.Problem;
 import io.matriarch.cluster.BackupState;
 import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.Lineage;
@@ -35,6 +38,7 @@ import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.LongTaskStatus.Outcome;
 import io.matriarch.harness.SampleSiteChange;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +96,70 @@ class GrantsTest {
 
         situation.backup = repository("7000000000000000002", 7);
         assertEquals(2, promotedTo(situation), "the repository of another cluster");
+    }
+
+    @Test
+    void theFirstPromotionInAnEmptyStoreWaitsForTheRepositoryAndSkipsItsNumbers() {
+        Situation situation = startedWithEmptyStore();
+        assertEquals(Rule.PROMOTE_AWAITS_REPOSITORY, situation.decision().rule());
+
+        reporting(situation, B, Optional.empty(), Optional.of(timeline(7)));
+        assertEquals(8, promotedTo(situation));
+        assertFalse(mayReuseTimeline(situation));
+
+        reporting(situation, B, Optional.empty(), Optional.of(timeline(102)));
+        assertEquals(2, promotedTo(situation), "too far ahead");
+        assertTrue(mayReuseTimeline(situation));
+    }
+
+    @Test
+    void aRepositoryThatFailsOrHangsCostsArchivingAndNotThePrimary() {
+        Situation failed = startedWithEmptyStore();
+        reporting(failed, A, Optional.of(new Problem(BackupReport.Fault.UNREACHABLE, "refused")), Optional.empty());
+        Situation hanging = startedWithEmptyStore();
+        hanging.memory = hanging.memory.with(m -> m.troubleSince = Optional.of(Situation.NOW.plus(ofSeconds(-10))));
+        for (Situation situation : List.of(failed, hanging)) {
+            assertEquals(2, promotedTo(situation));
+            assertTrue(mayReuseTimeline(situation));
+        }
+    }
+
+    @Test
+    void noFailoverWaitsForTheRepository() {
+        Situation follower = startedWithEmptyStore();
+        follower.memory = follower.memory.with(m -> m.upkeep.applied = new HaMemory.Applied(KEY, Optional.empty()));
+        assertEquals(2, promotedTo(follower), "the store was lost together with the primary");
+        assertTrue(mayReuseTimeline(follower));
+
+        assertEquals(2, promotedTo(upgraded(startedWithEmptyStore(), FOUNDED_BY_B)), "the agent has just started");
+    }
+
+    @Test
+    void aClusterWithoutManagedBackupsDoesNotWait() {
+        Situation situation = startedWithEmptyStore();
+        situation.config = Map.of("ttl", 30);
+        assertEquals(2, promotedTo(situation));
+    }
+
+    private static Situation startedWithEmptyStore() {
+        Situation situation = promoting(FOUNDED_BY_B);
+        situation.timelines = Versioned.absent();
+        situation.history = TimelineHistory.ABSENT;
+        situation.config = Map.of("backup", Map.of("repository", Map.of("path", "/backup")));
+        situation.memory = situation.memory.with(m -> m.upkeep.applied = HaMemory.Applied.NONE);
+        return situation;
+    }
+
+    private static void reporting(Situation situation, MemberName name, Optional<Problem> problem,
+            Optional<Timeline> newest) {
+        Map<String, Object> fields = new HashMap<>(new BackupReport(List.of(), problem, true, false, Optional.empty(),
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), newest).fields());
+        fields.put("highest_timeline", 1);
+        publishing(situation, name, fields);
+    }
+
+    private static boolean mayReuseTimeline(Situation situation) {
+        return ArchiveAdvice.of(situation.seen()).orElseThrow().mayReuseTimeline();
     }
 
     @Test

@@ -88,7 +88,11 @@ final class BackupChecks {
             case UNREADABLE -> "This member cannot read the backup repository: the passphrase is wrong, or the files are damaged.";
             case OTHER_REPOSITORY -> "This member does not see the cluster's backups in the repository.";
             case OTHER_CLUSTER -> "The backup repository belongs to a cluster with another system identifier, so this cluster is not backed up.";
-            case OTHER_TIMELINE -> "A server outside the cluster has archived WAL in the repository, on the primary's timeline or a later timeline."
+            case OTHER_TIMELINE -> RetainedWal.isSuspended(cluster)
+                    ? "The backup repository has another timeline with the primary's number, as from before the data"
+                            + " was replaced, so archiving is suspended."
+                    : "A server outside the cluster has archived WAL in the repository, on the primary's timeline"
+                            + " or a later timeline."
                     + RetainedWal.contested(cluster, name).map(segment -> " No older backup can be restored past " + segment + ".").orElse("");
             case OWN_ARCHIVE_COMMAND -> "archive_command or archive_library is set by the user, so the agents do not archive WAL to the backup repository.";
             case ARCHIVE_MODE -> "archive_mode is not on, so no WAL is archived and no backup can be taken.";
@@ -107,7 +111,10 @@ final class BackupChecks {
                     : Remedy.run("Check that every node reaches the same storage. To see the error", LIST);
             case OTHER_CLUSTER -> Remedy.run("Set backup.repository to an empty location. To bring back that other cluster instead, start with",
                     "matriarch restore --to latest --plan");
-            case OTHER_TIMELINE -> Remedy.run("Stop the archiving of that server, then begin a later timeline", "matriarch switchover " + Words.shell(cluster.cluster()));
+            case OTHER_TIMELINE -> Remedy.run(RetainedWal.isSuspended(cluster)
+                    ? "Set backup.repository to an empty location, or begin a later timeline"
+                    : "Stop the archiving of that server, then begin a later timeline",
+                    "matriarch switchover " + Words.shell(cluster.cluster()));
             case OWN_ARCHIVE_COMMAND -> Remedy.run("Remove that setting where it is set: after an adoption, in postgresql.base.conf in each data directory,"
                     + " followed by matriarch reload; otherwise in the members' files or the dynamic configuration. To keep it, remove the section backup",
                     "matriarch edit-config")

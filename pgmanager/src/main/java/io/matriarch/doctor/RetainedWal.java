@@ -37,9 +37,14 @@ final class RetainedWal {
         }
         return switch (fault.get()) {
             case NOT_INSTALLED, UNREACHABLE, UNREADABLE, OTHER_REPOSITORY, OTHER_CLUSTER -> true;
-            case OTHER_TIMELINE -> contested(cluster, name).isPresent() || endsInGap(cluster);
+            case OTHER_TIMELINE -> contested(cluster, name).isPresent() || endsInGap(cluster) || isSuspended(cluster);
             case OWN_ARCHIVE_COMMAND, ARCHIVE_MODE -> false;
         };
+    }
+
+    /** Explains {@link Fault#OTHER_TIMELINE}: a primary with a reused number records no stanza, and cannot archive. */
+    static boolean isSuspended(ClusterFacts cluster) {
+        return cluster.view().backup().value().filter(state -> state.stanza().isEmpty()).isPresent();
     }
 
     private static boolean endsInGap(ClusterFacts cluster) {

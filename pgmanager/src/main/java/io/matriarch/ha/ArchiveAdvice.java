@@ -16,20 +16,28 @@ import java.util.Optional;
  * @param replacesLostSite a promotion now is the first since {@code promote-cluster} without a final position
  * @param timeline    the cluster's timeline, or unknown; a later history file in the archive is not the cluster's
  * @param history     where the cluster left its earlier timelines
+ * @param mayReuseTimeline a promotion now might take a number that the managed repository already has
  */
 @Internal
 public record ArchiveAdvice(boolean feeds, boolean mayHaveMore, boolean replacesLostSite, Timeline timeline,
-                            TimelineHistory history) {
+                            TimelineHistory history, boolean mayReuseTimeline) {
 
     /** The advice for a streaming replica of a cluster of which nothing is known. */
     public static final ArchiveAdvice NONE =
             new ArchiveAdvice(false, false, false, Timeline.UNKNOWN, TimelineHistory.ABSENT);
 
+    /** The advice in a cluster that knows the timelines of its repository. */
+    public ArchiveAdvice(boolean feeds, boolean mayHaveMore, boolean replacesLostSite, Timeline timeline,
+                         TimelineHistory history) {
+        this(feeds, mayHaveMore, replacesLostSite, timeline, history, false);
+    }
+
     /** Returns empty while the store cannot be read. The last advice holds then. */
     public static Optional<ArchiveAdvice> of(Observation seen) {
         Facts f = new Facts(seen, seen.memory());
         return seen.cluster().map(view -> new ArchiveAdvice(f.settings().nostream() || needsWalToLead(f, view),
-                mayHaveMore(f, view), replacesLostSite(f, view), timeline(view), view.history()));
+                mayHaveMore(f, view), replacesLostSite(f, view), timeline(view), view.history(),
+                UnlistedRepository.mayHaveNextTimeline(view)));
     }
 
     private static boolean needsWalToLead(Facts f, ClusterView view) {

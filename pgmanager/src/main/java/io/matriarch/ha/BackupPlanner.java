@@ -190,7 +190,19 @@ public record BackupPlanner(Instant now, ClusterView view, BackupSettings settin
             return Optional.of("a tablespace is new");
         }
         return Operations.restoreFloor(view).filter(floor -> newest.timeline().compareTo(floor.timeline()) < 0)
-                .map(floor -> "the cluster was restored");
+                .map(floor -> "the cluster was restored").or(this::reasonAfterEmptyStore);
+    }
+
+    /** A rebuild follows the timeline of the newest backup, although the data may have been replaced since. */
+    private Optional<String> reasonAfterEmptyStore() {
+        BackupCatalog listed = catalog.orElseThrow();
+        boolean isOnEarlierTimeline = listed.newest(any -> true)
+                .filter(last -> last.timeline().compareTo(primary.timeline) < 0).isPresent();
+        if (isOnEarlierTimeline
+                && Retention.of(view, settings, listed).filter(Retention::endsWithInherited).isPresent()) {
+            return Optional.of("the newest backup is inherited, and on an earlier timeline");
+        }
+        return Optional.empty();
     }
 
     private Optional<Task> test() {

@@ -137,7 +137,7 @@ public final class Grants {
     private static List<Timeline> inRepository(ClusterView view) {
         Optional<BackupCatalog> catalog = view.backup().value().flatMap(BackupState::catalog);
         if (catalog.isEmpty() || !view.initialize().equals(Optional.of(catalog.get().systemIdentifier()))) {
-            return List.of();
+            return UnlistedRepository.reported(view);
         }
         return catalog.get().branches().stream().map(BackupCatalog.Branch::timeline).toList();
     }

@@ -88,6 +88,10 @@ final class Holder {
             return f.decide(Rule.RESTART_BEFORE_PROMOTION, "restarting before the promotion: the local WAL does not reach timeline " + unreached,
                     Facts.CALM, new Effect.Begin(new Operation.Restart(f.settings().pgCtlTimeout())));
         }
+        Optional<Decision> listing = UnlistedRepository.beforePromotion(f);
+        if (listing.isPresent()) {
+            return listing.get();
+        }
         List<Effect> effects = new ArrayList<>(Election.keyOfPromotion(f));
         effects.addAll(Grants.promotion(f, lock));
         f.view().flatMap(view -> view.failover()).map(FailoverRequest::modified)

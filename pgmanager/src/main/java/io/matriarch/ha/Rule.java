@@ -157,6 +157,8 @@ public enum Rule {
     RESTART_BEFORE_PROMOTION,
     /** A later timeline was granted than the one that the primary writes: it stops, and is promoted again. */
     STOP_WITHOUT_GRANT,
+    /** The first promotion after a start with an empty store waits up to 10 s for the backup repository's timelines. */
+    PROMOTE_AWAITS_REPOSITORY,
     /** The lock holder promotes its PostgreSQL. */
     PROMOTE,
     /** A promotion failed. The agent waits before the next attempt. */

@@ -24,7 +24,7 @@
  *     {@link Liveness}, {@link RaceBackoff}, {@link Contacts}, {@link RivalsAhead},
  * {@link Candidates}, {@link Fitness}, {@link SitePreference}, {@link Succession}
  * <li>Elections (no acknowledged commit is lost where replication is synchronous): {@link Election}, {@link CutRules},
- * {@link CutVote}, {@link Grants}, {@link Ungranted}, {@link MissedTimeline}
+ * {@link CutVote}, {@link Grants}, {@link Ungranted}, {@link MissedTimeline}, {@link UnlistedRepository}
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},
  * {@link Recovery}, {@link StaleData},
  * {@link CrashHandover}, {@link CrashCandidates}, {@link CrashMemory}, {@link CrashedWal}, {@link StandbyLeader}

@@ -15,6 +15,7 @@ import io.matriarch.cluster.ClusterView;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.RestoreOperation;
+import io.matriarch.cluster.Timeline;
 import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
@@ -63,6 +64,7 @@ public final class BackupKeeper implements AutoCloseable {
     private volatile Optional<Problem> problem = Optional.empty();
     private volatile Optional<Activity> activity = Optional.empty();
     private volatile List<String> misnamed = List.of();
+    private volatile Optional<Timeline> newestTimeline = Optional.empty();
     /** Whether the round lists the repository or waits for the archive. */
     private volatile boolean reading;
     private volatile Thread job = new Thread();
@@ -127,7 +129,8 @@ public final class BackupKeeper implements AutoCloseable {
         return backups.flatMap(open -> local.map(own -> new BackupReport(List.of(RestoreOperation.KIND), problem, own.space(), own.linked(),
                 open.restoring().or(() -> activity), key.refusal(view),
                 answering ? Optional.of(true) : Optional.empty(), Optional.of(true),
-                misnamed.isEmpty() ? Optional.empty() : Optional.of(misnamed)).fields())).orElse(Map.of());
+                misnamed.isEmpty() ? Optional.empty() : Optional.of(misnamed), newestTimeline).fields()))
+                .orElse(Map.of());
     }
 
     private void run() {
@@ -180,6 +183,10 @@ public final class BackupKeeper implements AutoCloseable {
         Backups.Local own = round.backups.local(round.state().catalog().stream().flatMap(known -> known.backups().stream())
                 .mapToLong(BackupCatalog.Backup::bytes).max().orElse(0));
         local = Optional.of(own);
+        if (Retention.hasStanza(round.view, round.settings)) {
+            newestTimeline = Optional.empty();
+            round.backups.resumeArchiving();
+        }
         if (!busy) {
             patrol.startOnSuspects(round.backups.files(), ticker);
         }
@@ -187,7 +194,9 @@ public final class BackupKeeper implements AutoCloseable {
             lead(round, own, busy);
         } else if (round.view.isUnlocked() && !round.state().open(Kind.LIST, Kind.ARCHIVE).isEmpty()) {
             answer(round, round.state().open(Kind.LIST, Kind.ARCHIVE), Optional.empty());
-        } else if (isListingDue(List.of(round.settings, round.state().stanza(), Archiving.leaderHasOwnCommand(round.view)))) {
+        } else if (isListingDue(List.of(round.settings, round.state().stanza(),
+                Archiving.leaderHasOwnCommand(round.view), round.status.postgres().systemIdentifier()))) {
+            lookUpTimeline(round);
             catalog = Optional.empty(); // the store will know more by the time that this member leads
             misnamed = List.of();
             progress = progress.filter(read -> round.state().catalog().isEmpty());
@@ -195,6 +204,28 @@ public final class BackupKeeper implements AutoCloseable {
                     .or(() -> Archiving.leaderHasOwnCommand(round.view) ? Optional.empty() : round.backups.archivingIfPromoted()));
         }
         round.state().test().filter(order -> order.member().equals(round.me()) && !busy && !job.isAlive()).ifPresent(order -> test(round, order));
+    }
+
+    /** A promotion skips the timelines of the repository, which an empty store does not know. */
+    private void lookUpTimeline(Round round) throws Backups.Failure {
+        newestTimeline = Optional.empty();
+        Optional<String> identifier = round.status.postgres().systemIdentifier();
+        if (identifier.isPresent() && round.state().stanza().isEmpty() && round.state().catalog().isEmpty()) {
+            newestTimeline = Optional.of(round.backups.newestTimeline(identifier.get()));
+        }
+    }
+
+    /** The primary begins to use a repository only if the number of its timeline has no other meaning there. */
+    private void compareTimeline(Round round) throws Backups.Failure {
+        boolean hasThisCluster = catalog.isPresent()
+                && catalog.map(BackupCatalog::systemIdentifier).equals(round.status.postgres().systemIdentifier());
+        Optional<Problem> reused = !hasThisCluster ? Optional.empty()
+                : round.backups.suspendIfReused(catalog.get(), round.status.postgres().timeline());
+        if (reused.isPresent()) {
+            listingProblem = reused;
+        } else {
+            round.backups.resumeArchiving();
+        }
     }
 
     private boolean isListingDue(List<Object> grounds) {
@@ -268,6 +299,9 @@ public final class BackupKeeper implements AutoCloseable {
             listingProblem = round.lock.isPresent() ? round.backups.archiving() : Optional.empty();
             misnamed = round.lock.isPresent() ? round.backups.misnamedDatabases() : List.of();
             catalog = admitted(round, known);
+            if (round.lock.isPresent() && !Retention.hasStanza(round.view, round.settings)) {
+                compareTimeline(round);
+            }
             boolean archivesThere = round.lock.isPresent() && listingProblem.isEmpty() && catalog.isPresent()
                     && catalog.map(BackupCatalog::systemIdentifier).equals(round.status.postgres().systemIdentifier());
             if (archivesThere && round.backups.supplyHistory(catalog.get(), round.status.postgres().timeline())) {

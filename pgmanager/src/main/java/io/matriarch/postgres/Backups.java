@@ -101,6 +101,15 @@ public interface Backups {
     /** Lists the repository; empty if there is no stanza. What {@code known} shows to be complete is not listed again. */
     Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure;
 
+    /** Returns the highest timeline that has a history file for this cluster, or else the first. Lists little. */
+    Timeline newestTimeline(String systemIdentifier) throws Failure;
+
+    /** Suspends archiving if the catalog has another timeline under the primary's number, and then returns why. */
+    Optional<Problem> suspendIfReused(BackupCatalog catalog, Timeline current) throws Failure;
+
+    /** Ends a suspension of archiving, if there is one. */
+    void resumeArchiving() throws Failure;
+
     BackupFiles files();
 
     /** Informs the clones and restores on this member. Does not block. */

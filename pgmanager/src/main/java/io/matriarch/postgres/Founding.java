@@ -204,6 +204,10 @@ public final class Founding {
         work.show(PostgresState.BOOTSTRAP_STARTING);
         files.restoreMissing(settings());
         String hba = files.replaceHba(lettingIn("trust"));
+        Optional<PgBackRestConfig> managed = PgBackRestConfig.of(settings());
+        if (managed.isPresent()) {
+            managed.get().suspendArchiving(); // the recovery chooses its timeline without a grant
+        }
         starter.startRestored(work, method.recoveryConf(), method.keepExistingRecoveryConf(), Programs.UNLIMITED);
         furnish(work);
         if (hba == null && files.areWithHba(settings()) && authentication().superuser().password().isPresent()) {

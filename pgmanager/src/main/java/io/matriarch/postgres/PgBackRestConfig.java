@@ -30,6 +30,8 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
 
     static final String DIRECTORY = "pgbackrest";
     public static final String FILE = "pgbackrest.conf";
+    /** While this file exists, {@code archive-push} fails. Other commands work. */
+    private static final String SUSPENDED = "archiving-suspended";
     private static final String PUSH = " archive-push \"%p\"";
     private static final String VARIABLE = "PGBACKREST_";
     private static final Pattern STORAGE_ACCESS = Pattern.compile("repo1-(cipher|s3|azure|gcs|sftp|storage)-.*");
@@ -142,6 +144,20 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
         }
     }
 
+    /** Makes {@code archive-push} fail, because pgBackRest would overwrite a history file. Outlasts the agent. */
+    public void suspendArchiving() throws IOException {
+        write(); // creates the directory
+        DurableFiles.write(directory().resolve(SUSPENDED), "", false);
+        write();
+    }
+
+    /** Ends {@link #suspendArchiving}, if it is in effect. */
+    public void resumeArchiving() throws IOException {
+        if (Files.deleteIfExists(directory().resolve(SUSPENDED))) {
+            write();
+        }
+    }
+
     /** Returns the values that no message may contain. */
     public List<String> secrets() {
         return options().entrySet().stream().filter(option -> SECRET.matcher(option.getKey()).matches()).map(Map.Entry::getValue).toList();
@@ -179,6 +195,9 @@ public record PgBackRestConfig(DataDirectory dataDirectory, String scope, Backup
         }
         if (!global.containsKey("archive-timeout")) { // a busy primary can be more than the default minute ahead of its archiver
             text.append("\n[global:backup]\narchive-timeout=1800\n");
+        }
+        if (Files.exists(directory().resolve(SUSPENDED))) {
+            text.append("\n[global:archive-push]\nrepo1-path=/dev/null/archiving-is-suspended-see-matriarch-doctor\n");
         }
         return text.append("\n[").append(stanza()).append("]\npg1-path=").append(dataDirectory.path()).append('\n').toString();
     }

@@ -274,6 +274,14 @@ public record BackupCatalog(String systemIdentifier, long segmentBytes, List<Bac
                 });
     }
 
+    /** Checks whether the archive has another timeline under the number of the one with this history. */
+    public boolean contradicts(Timeline timeline, TimelineHistory history) {
+        List<Fork> own = history.entries().stream()
+                .map(entry -> new Fork(new Timeline(entry.timeline()), entry.switchpoint())).toList();
+        return !own.isEmpty() && branches.stream()
+                .anyMatch(branch -> branch.timeline().equals(timeline) && !branch.forks().equals(own));
+    }
+
     public List<Fork> forks(Timeline timeline) {
         return branches.stream().filter(branch -> branch.timeline().equals(timeline)).findFirst().map(Branch::forks).orElse(List.of());
     }

@@ -16,13 +16,22 @@ import java.util.Optional;
  * @param answering  present while the member archives or lists for a request; each step of that has its own limit
  * @param reserve    present if the member stops a copy before it fills the volume, which 0.3.0 does not
  * @param misnamed   some databases whose names prevent backups; absent if none. It is no problem of this member
+ * @param newestTimeline the highest number that the repository has for this member's data, or 1; present only while
+ *                   the store knows nothing of the repository
  */
 @Internal
 public record BackupReport(List<String> operations, Optional<Problem> problem, boolean space, boolean linked,
                            Optional<Activity> activity, Optional<String> refusal, Optional<Boolean> answering,
-                           Optional<Boolean> reserve, Optional<List<String>> misnamed) {
+                           Optional<Boolean> reserve, Optional<List<String>> misnamed,
+                           Optional<Timeline> newestTimeline) {
 
     private static final String FIELD = "backup";
+
+    public BackupReport(List<String> operations, Optional<Problem> problem, boolean space, boolean linked,
+                        Optional<Activity> activity, Optional<String> refusal, Optional<Boolean> answering,
+                        Optional<Boolean> reserve, Optional<List<String>> misnamed) {
+        this(operations, problem, space, linked, activity, refusal, answering, reserve, misnamed, Optional.empty());
+    }
 
     public BackupReport(List<String> operations, Optional<Problem> problem, boolean space, boolean linked,
                         Optional<Activity> activity) {

@@ -214,6 +214,11 @@ public final class ArchiveAccess implements AutoCloseable {
         Duration patience = ArchiveUse.patience(archive(now), advice, RestoreGate.patience(now));
         RestoreGate.Loan loan;
         try {
+            Optional<PgBackRestConfig> managed = PgBackRestConfig.of(now);
+            if (managed.isPresent() && advice.mayReuseTimeline()) {
+                LOG.warn("archiving is suspended until the new timeline has been compared with the backup repository");
+                managed.get().suspendArchiving();
+            }
             wrapAdopted(now);
             loan = gate.lend(beforePromotion(now), patience, "the promotion");
         } catch (IOException e) {

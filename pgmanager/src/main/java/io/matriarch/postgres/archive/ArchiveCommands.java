@@ -1,6 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.postgres.ArchiveBacklog;
+import io.matriarch.postgres.HistoryFiles;
 import io.matriarch.postgres.OperationFailedException;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.ReadyWal;
@@ -50,7 +51,16 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         }
     }
 
+    /** Checks whether the archive has a complete history file of this name that is no placeholder. */
+    boolean hasHistory(String name) throws IOException {
+        return name.endsWith(".history") && lookUp(name, false) == Presence.PRESENT;
+    }
+
     Presence lookUp(String name) throws IOException {
+        return lookUp(name, true);
+    }
+
+    private Presence lookUp(String name, boolean placeholderCounts) throws IOException {
         Optional<String> fetch = checkedPath(archiveCommand).map(path -> "cat " + path + " > %p").or(() -> restoreCommand);
         if (fetch.isEmpty()) {
             return Presence.UNKNOWN;
@@ -65,7 +75,8 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
             }
             // other content is no fault: the command may compress or encrypt
             boolean truncated = delivered && Files.exists(own) && Files.mismatch(fetched, own) == Files.size(fetched);
-            return delivered && !truncated ? Presence.PRESENT : Presence.ABSENT;
+            boolean counts = placeholderCounts || !HistoryFiles.isPlaceholder(fetched);
+            return delivered && !truncated && counts ? Presence.PRESENT : Presence.ABSENT;
         } catch (OperationFailedException e) {
             return Presence.UNKNOWN;
         } finally {

@@ -22,6 +22,7 @@ import io.matriarch.postgres.DataDirectory;
 import io.matriarch.postgres.HistoryFiles;
 import io.matriarch.postgres.LocalSql;
 import io.matriarch.postgres.OperationFailedException;
+import io.matriarch.postgres.PgBackRestConfig;
 import io.matriarch.postgres.Programs;
 import io.matriarch.postgres.ServerSettings;
 import io.matriarch.postgres.WalSegments;
@@ -120,6 +121,32 @@ public record LocalBackups(Repository repository, ServerSettings settings, Progr
     @Override
     public Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure {
         return repository.catalog(known);
+    }
+
+    @Override
+    public Timeline newestTimeline(String systemIdentifier) throws Failure {
+        return repository.newestTimeline(systemIdentifier);
+    }
+
+    @Override
+    public Optional<Problem> suspendIfReused(BackupCatalog catalog, Timeline current) throws Failure {
+        if (live().history(current).filter(own -> catalog.contradicts(current, own)).isEmpty()) {
+            return Optional.empty();
+        }
+        return attempt(() -> {
+            PgBackRestConfig.of(settings).orElseThrow().suspendArchiving();
+            return Optional.of(new Problem(Fault.OTHER_TIMELINE, "the repository has another timeline " + current
+                    + ", as from before the data was replaced, so archiving is suspended: switch over to begin a later"
+                    + " timeline, or name an empty repository"));
+        });
+    }
+
+    @Override
+    public void resumeArchiving() throws Failure {
+        attempt(() -> {
+            PgBackRestConfig.of(settings).orElseThrow().resumeArchiving();
+            return null;
+        });
     }
 
     @Override

@@ -111,6 +111,16 @@ final class PgBackRest implements Repository, WalExpiry.Storage, PgBackRestListi
     }
 
     @Override
+    public Timeline newestTimeline(String systemIdentifier) throws Failure {
+        Optional<ObjectNode> info = stanza(new InfoReader(field -> false, backup -> { }))
+                .filter(found -> PgBackRestListing.current(found).path("system-id").asText().equals(systemIdentifier));
+        List<String> archived = info.isEmpty() ? List.of()
+                : names("archive/" + config.stanza() + "/" + PgBackRestListing.archiveId(info.get()));
+        return archived.stream().filter(name -> name.matches(PgBackRestListing.TIMELINE + "\\.history"))
+                .map(PgBackRestListing::timeline).max(Timeline::compareTo).orElse(new Timeline(1));
+    }
+
+    @Override
     public PgBackRestFiles files() {
         return new PgBackRestFiles(this, config);
     }

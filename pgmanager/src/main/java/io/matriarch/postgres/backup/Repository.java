@@ -40,6 +40,9 @@ interface Repository {
      */
     Optional<BackupCatalog> catalog(Optional<BackupCatalog> known) throws Failure;
 
+    /** Returns the highest timeline that has a history file for this cluster, or else the first. */
+    Timeline newestTimeline(String systemIdentifier) throws Failure;
+
     BackupFiles files();
 
     /** Returns the content of an archived timeline history file. */

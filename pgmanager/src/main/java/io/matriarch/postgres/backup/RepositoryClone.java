@@ -61,6 +61,7 @@ public record RepositoryClone(DataDirectory dataDirectory, Programs programs, Su
     /** The archive has to lead to the source's timeline without a gap, and up to WAL that the source still has. */
     static Optional<BackupCatalog.Backup> choose(BackupCatalog catalog, UpstreamServer.Identity source) {
         boolean safe = catalog.systemIdentifier().equals(source.systemIdentifier()) && catalog.newestTimeline().equals(source.timeline())
+                && !catalog.contradicts(source.timeline(), source.history())
                 && catalog.window(source.timeline()).filter(window -> !window.gap()
                         && source.position().value() - window.end().value() <= 2 * catalog.segmentBytes()).isPresent();
         return catalog.restorableOn(source.timeline()).stream().filter(backup -> safe).reduce((earlier, later) -> later)

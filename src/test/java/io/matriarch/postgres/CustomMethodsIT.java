@@ -119,6 +119,16 @@ class CustomMethodsIT {
         assertEquals("on", b.ask("SHOW hot_standby"));
     }
 
+    @Test
+    void aBootstrapMethodSuspendsArchivingToAManagedRepository() throws Exception {
+        CustomMethod restore = copying("restore", "recovery_conf", Map.of("restore_command", "false"));
+        b = TestMember.with("b", directory, c -> c, c -> founding(c, restore));
+        assertTrue(b.postgres.applySettings(
+                Map.of("backup", Map.of("repository", Map.of("path", directory.resolve("repository").toString())))));
+        b.mustRun(new Operation.Bootstrap());
+        assertTrue(read(b.home.resolve("data.pgbackrest/pgbackrest.conf")).contains("archiving-is-suspended"));
+    }
+
     /** No name of a machine is an address for pg_hba.conf. */
     @Test
     void aServerThatListensAtANameIsFoundedFromABackup() throws Exception {

@@ -72,7 +72,7 @@ class ReusedRepositoryIT {
             Files.delete(refusal);
             nodes.await("the remedy", () -> nodes.attempt("doctor").output().replaceAll("\\s+", " ")
                     .matches(".*archiving is suspended.*matriarch switchover.*"));
-            nodes.fail("another timeline 2", "restore", "--to", "latest", "--beside");
+            nodes.fail("name it with --timeline", "restore", "--to", "latest", "--beside");
             assertEquals(before, archive());
             nodes.awaitReplicas(1);
             nodes.succeed("switchover", LocalCluster.SCOPE, "--force");

@@ -87,6 +87,11 @@ record BackupView(ClusterView view) {
         return owns(catalog) && own.isKnown() && own.compareTo(catalog.newestTimeline()) <= 0 ? own : new OwnTimelines(catalog).last();
     }
 
+    /** Checks whether the repository has other data under the number of the cluster's timeline. */
+    boolean hasReusedTimeline(BackupCatalog catalog) {
+        return state().stanza().isEmpty() && owns(catalog) && catalog.contradicts(timeline(catalog), view.history());
+    }
+
     boolean isStrict() {
         return ClusterMode.of(view).synchronous() && DynamicConfig.isOn(view.config().document().get("synchronous_mode_strict"));
     }

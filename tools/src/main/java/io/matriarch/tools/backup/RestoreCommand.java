@@ -207,6 +207,11 @@ public final class RestoreCommand implements Callable<Integer> {
         RestoreChecks.mayBegin(cluster, false);
         BackupCatalog catalog = cluster.state().catalog().orElseThrow(() -> new CtlError("no backup has been listed in " + cluster.settings().location()
                 + cluster.problems().stream().map(problem -> "; " + problem).collect(Collectors.joining()) + ". See: matriarch backup list"));
+        if (timeline.isEmpty() && cluster.hasReusedTimeline(catalog)) {
+            throw new CtlError("timeline " + cluster.timeline(catalog) + " in the repository is not the cluster's"
+                    + " timeline of that number. To restore its data all the same, name it with --timeline. To back up"
+                    + " the present data, see: matriarch doctor");
+        }
         RestoreSource source = RestoreSource.of(catalog, target, cluster.timeline(catalog), timeline.map(Timeline::new),
                 cluster.owns(catalog) ? archive : RestoreSource.Archive.LOST);
         RestorePlace place = RestorePlace.of(cluster, source, beside, member);

@@ -20,6 +20,7 @@ import io.matriarch.config.BackupSettings;
 import io.matriarch.config.HumanUnits;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.dcs.Dcs;
 import io.matriarch.ha.BackupPlanner;
 import io.matriarch.ha.Tick;
@@ -121,7 +122,7 @@ public final class BackupKeeper implements AutoCloseable {
             return Map.of();
         }
         if (rounds.getState() == Thread.State.NEW) {
-            rounds.start();
+            ThreadLimit.attempt(rounds::start);
         }
         wake.release();
         ClusterView view = status.flatMap(NodeStatus::cluster).orElseThrow();
@@ -480,7 +481,7 @@ public final class BackupKeeper implements AutoCloseable {
             }
         });
         jobLock = lock;
-        job.start();
+        ThreadLimit.attempt(job::start); // otherwise the next round plans it again
     }
 
     /** Kills a running backup or test. */

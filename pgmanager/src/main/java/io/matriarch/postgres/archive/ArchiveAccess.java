@@ -2,6 +2,7 @@ package io.matriarch.postgres.archive;
 
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.ArchiveUse;
 import io.matriarch.ha.ArchiveUse.Archive;
@@ -62,7 +63,7 @@ public final class ArchiveAccess implements AutoCloseable {
     private final Parts parts;
     private final RestoreGate gate;
     private final Supplier<ServerSettings> settings;
-    private final ThreadPoolExecutor background = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+    private final ThreadPoolExecutor background = new WorkerPool(1, 1, 0, TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(1), new OwnThread("archive-access"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile ArchiveAdvice advice = ArchiveAdvice.NONE;
     private volatile Optional<PostgresStatus> seen = Optional.empty();

@@ -2,6 +2,7 @@ package io.matriarch.postgres.archive;
 
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.doctor.ArchiveFacts;
 import io.matriarch.ha.Operation;
 import io.matriarch.postgres.ArchiveBacklog;
@@ -94,7 +95,8 @@ public final class BacklogArchiver implements AutoCloseable {
     /** Starts the threads unless they are running. */
     @SuppressWarnings("FutureReturnValueIgnored") // run() handles the exceptions, and close() cancels the tasks
     public synchronized void start() {
-        if (!started) {
+        if (!started && ThreadLimit.attempt(tracking::prestartCoreThread)
+                && ThreadLimit.attempt(archiving::prestartCoreThread)) {
             started = true;
             tracking.scheduleWithFixedDelay(() -> run(this::track), ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
             archiving.scheduleWithFixedDelay(this::archiveRound, ROUND.toMillis(), ROUND.toMillis(),
@@ -106,7 +108,7 @@ public final class BacklogArchiver implements AutoCloseable {
     public void onOperation(Operation operation) {
         start();
         parts.predecessor.onOperation(operation);
-        if (operation instanceof Operation.Promote) {
+        if (operation instanceof Operation.Promote && tracking.getPoolSize() > 0) {
             tracking.execute(() -> run(this::track));
         }
     }

@@ -98,6 +98,28 @@ class ArchiveGapIT extends TwoMembers {
     }
 
     @Test
+    void aCommandThatReadsOnlyPgWalIsNamedAndOneWithThePathArchivesTheBacklog() throws Exception {
+        List<String> names = writeSegments(1);
+        assertTrue(a.postgres.fence(START));
+        b.mustRun(new Operation.Promote());
+        b.sql("SELECT pg_switch_wal(); CHECKPOINT");
+        archiveWith("install -m 644 pg_wal/%f " + archive + "/%f");
+        a.mustRun(new Operation.Reinitialize(b.asUpstream(), true));
+        a.mustRun(new Operation.StartReplica(Optional.of(b.asUpstream()), START));
+        TestMember.await("a failed attempt", () -> a.postgres.facts().server().failure(Failure.BACKLOG).isPresent());
+        Failure failure = a.postgres.facts().server().failure(Failure.BACKLOG).orElseThrow();
+        assertEquals("NO_PATH", failure.cause(), failure::error);
+
+        archiveWith("install -m 644 %p " + archive + "/%f");
+        awaitArchived(names);
+    }
+
+    private void archiveWith(String command) {
+        assertTrue(a.postgres.applySettings(
+                Map.of("postgresql", Map.of("parameters", Map.of("archive_mode", "on", "archive_command", command)))));
+    }
+
+    @Test
     void aFormerPrimaryThatIsClonedAgainKeepsItsWal() throws Exception {
         List<String> names = writeSegments(1);
         assertTrue(a.postgres.fence(START));

@@ -43,7 +43,9 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
             ArchiveBacklog.create(link.resolveSibling("archive_status"));
             Files.createFile(link.resolveSibling("archive_status").resolve(name + ".ready"));
             Programs.Result result = shell.run(archiveCommand, backlog.placeholder(link), name);
-            return result.ok() ? Optional.empty() : Optional.of(result.complaint());
+            boolean cannotRead = !archiveCommand.replace("%%", "").contains("%p") && !backlog.isInPgWal(name);
+            return result.ok() ? Optional.empty()
+                    : Optional.of((cannotRead ? "archive_command has no %p: " : "") + result.complaint());
         } catch (OperationFailedException e) {
             return Optional.of(e.getMessage());
         } finally {

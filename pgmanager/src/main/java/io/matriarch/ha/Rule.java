@@ -1,5 +1,7 @@
 package io.matriarch.ha;
 
+import io.matriarch.config.Internal;
+
 /**
  * The name of a branch of the {@link Decider}: logged, counted, kept in the journal. Names never change their meaning.
  * The comments below become events.md.
@@ -158,6 +160,7 @@ public enum Rule {
     /** A later timeline was granted than the one that the primary writes: it stops, and is promoted again. */
     STOP_WITHOUT_GRANT,
     /** The first promotion after a start with an empty store waits up to 10 s for the backup repository's timelines. */
+    @Internal
     PROMOTE_AWAITS_REPOSITORY,
     /** The lock holder promotes its PostgreSQL. */
     PROMOTE,

@@ -14,6 +14,7 @@ groups:
               or on (job, namespace, instance, name) {__name__=~"(patroni|matriarch)_.+", scope!=""}
             ))
             or last_over_time(matriarch:member_seen:timestamp[1d]) and on (job, instance) up == 0
+            or last_over_time(matriarch:member_seen:timestamp{pod!=""}[1d]) and on (namespace, pod) up == 0
             or (last_over_time(matriarch:member_seen:timestamp{pod!=""}[1h]) > time() - 3600
               unless on (namespace, pod) patroni_primary)
           )
@@ -69,14 +70,15 @@ groups:
             matriarch:member{cluster_id=""}
             and on (job, namespace, instance, name) max_over_time(patroni_primary[1d]) == 1
             unless on (job, namespace, instance, name) (patroni_standby_leader == 1 or patroni_postgres_streaming == 1)
-            unless on (scope) (matriarch:primary or matriarch:member{cluster_id!=""})
+            unless on (scope) matriarch:primary
           )
           # No agent has ever answered.
           or group by (job) (up{job="matriarch"} == 0 unless on (job) (up == 1 or matriarch:member))
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: Cluster {{ or $labels.scope "(unknown)" }} has no primary, and writes fail
+          summary: >-
+            Cluster {{ or $labels.scope "(unknown)" }} has no leader. Writes fail, unless another site has the primary
           description: >-
             For the cause and the fix, run: matriarch explain
             {{- with $labels.cluster_id }}. Members:

@@ -15,7 +15,7 @@ tests:
         exp_alerts:
           - exp_labels: {scope: main, severity: critical}
             exp_annotations:
-              summary: "Cluster main has no primary, and writes fail"
+              summary: "Cluster main has no leader. Writes fail, unless another site has the primary"
               description: "For the cause and the fix, run: matriarch explain"
   - name: PostgresTwoPrimaries, both say so for longer than a scrape
     interval: 15s

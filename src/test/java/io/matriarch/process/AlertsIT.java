@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AlertsIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int BEFORE = EVENT - 1;
     private static final int AFTER = EVENT + 7;
     private static final String NO_PRIMARY = "PostgresNoPrimary";
@@ -222,6 +222,8 @@ class AlertsIT {
     void agentsWithoutAnIdentityPageWhenTheFirstSiteIsLost() throws Exception {
         new AlertTrial().target("a1", withoutIdentity(primary), DOWN).target("a2", withoutIdentity(replica), DOWN)
                 .target("b1", withoutIdentity(standbyLeader)).fires(AFTER, NO_PRIMARY).check(dir);
+        new AlertTrial().target("a1", withoutIdentity(primary), DOWN).target("a2", withoutIdentity(replica), DOWN)
+                .target("b1", standbyLeader).fires(AFTER, NO_PRIMARY).check(dir);
     }
 
     @Test
@@ -238,6 +240,23 @@ class AlertsIT {
         withOtherCluster().labelled("a1", ",namespace=\"a\",pod=\"main-0\"", primary, GONE)
                 .labelled("a2", ",namespace=\"a\",pod=\"main-1\"", replica, GONE)
                 .fires(AFTER, of(NO_PRIMARY, primary)).fires(EVENT + 65).check(dir);
+    }
+
+    @Test
+    void aPodThatReturnsAtAnotherAddressAndNeverAnswersKeepsPaging() throws Exception {
+        String pod = ",namespace=\"a\",pod=\"main-0\"";
+        withOtherCluster().labelled("a1", pod, primary, GONE).labelled("a2", pod, GONE, DOWN)
+                .fires(EVENT + 65, of(NO_PRIMARY, primary)).check(dir);
+    }
+
+    @Test
+    void theDashboardMeasuresTheLagOfAStandbySiteFromItsLeader() throws Exception {
+        String follower = replica.replace(id(primary), id(standbyLeader));
+        String lag = panel("Replay lag").replace(id(primary), id(standbyLeader));
+        long expected = Math.max(position(standbyLeader, "received_location"), position(follower, "received_location"))
+                - position(follower, "replayed_location");
+        new AlertTrial().target("a1", primary).target("b1", standbyLeader).target("b2", follower)
+                .gives(BEFORE, "max(" + lag + ")", Math.toIntExact(expected)).check(dir);
     }
 
     @Test

@@ -256,7 +256,8 @@ public final class MemberDoctor implements AutoCloseable {
         var room = local.filter(postgres -> everything)
                 .map(postgres -> looks.begin("room", () -> postgres.facts().cloneRoom()));
         var unreadable = looks.begin("files", () -> absent.isPresent() ? List.<String>of() : UnreadableFiles.in(
-                now.postgresql().dataDir(), everything ? UnreadableFiles.THOROUGH : UnreadableFiles.ROUTINE));
+                now.postgresql().dataDir(), everything ? UnreadableFiles.THOROUGH : UnreadableFiles.ROUTINE,
+                means.ticker()));
         var machine = looks.begin("host", () -> host.look(now, status));
         var raftOpen = looks.begin("raft port", () -> raftAtStart.filter(PeerLook::isOpen).isPresent());
         var own = looks.begin("agent", () -> agent.look(now, status, local, pausedFor, journal.get()));

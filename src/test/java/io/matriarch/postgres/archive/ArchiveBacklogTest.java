@@ -73,6 +73,24 @@ class ArchiveBacklogTest {
     }
 
     @Test
+    void aHistoryFileIsPushedOnlyIfPgBackRestKnowsThatItHasNone() throws Exception {
+        String name = "00000002.history";
+        Files.writeString(data.path().resolve("pg_wal").resolve(name), "1\t0/3000000\tno recovery target specified\n");
+        assertTrue(backlog.add(name));
+        Path pushed = directory.resolve("pushed");
+        String push = "cp %p " + pushed;
+        assertTrue(commands(push, Optional.of("sh -c 'exit 103' archive-get %f %p")).archive(name).isPresent());
+        Path other = Files.writeString(directory.resolve("other"), "1\t0/5000000\tno recovery target specified\n");
+        assertEquals(Optional.empty(),
+                commands(push, Optional.of("sh -c 'cp " + other + " $2' archive-get %f %p")).archive(name));
+        assertFalse(Files.exists(pushed));
+        assertEquals(Optional.empty(), commands(push, Optional.of("sh -c 'exit 1' archive-get %f %p")).archive(name));
+        assertTrue(Files.deleteIfExists(pushed));
+        assertEquals(Optional.empty(), commands(push, Optional.of("sh -c 'exit 74' wal-fetch %f %p")).archive(name));
+        assertTrue(Files.exists(pushed), "other programs have other codes for a missing file");
+    }
+
+    @Test
     void whatAnOlderAgentLeftBeyondItsLimitIsKept() throws Exception {
         assertTrue(backlog.add(segment(1, 1)) && backlog.add(segment(2, 2)));
         String third = segment(3, 3);

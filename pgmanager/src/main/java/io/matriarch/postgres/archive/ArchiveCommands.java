@@ -22,6 +22,9 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
     private static final Pattern OVERWRITE_CHECK = Pattern.compile(
             "(?:^|[;&\\n])\\s*(?:test|\\[) +! +-[fe] +((?:\"[^\"]*\"|'[^']*'|[^\\s\"';&|])+)");
 
+    /** Its errors have higher exit codes. */
+    private static final int PGBACKREST_NOT_FOUND = 1;
+
     /** Whether the archive has a file. */
     enum Presence {
         PRESENT,
@@ -36,6 +39,14 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
     Optional<String> archive(String name) throws IOException {
         if (archiveCommand.isBlank()) {
             return Optional.of("archive_command is not set, or archive_library is used, which only PostgreSQL can run");
+        }
+        // The archive's history file may be that of another timeline, and pgBackRest would overwrite it.
+        Presence history = name.endsWith(".history") ? lookUp(name, false) : Presence.ABSENT;
+        if (history == Presence.PRESENT) {
+            return Optional.empty();
+        }
+        if (history == Presence.UNKNOWN && fetchesWithPgBackRest()) {
+            return Optional.of("restore_command fails, so it is unknown whether the archive has this history file");
         }
         Path link = backlog.offer(name);
         try {
@@ -53,9 +64,8 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         }
     }
 
-    /** Checks whether the archive has a complete history file of this name that is no placeholder. */
-    boolean hasHistory(String name) throws IOException {
-        return name.endsWith(".history") && lookUp(name, false) == Presence.PRESENT;
+    private boolean fetchesWithPgBackRest() {
+        return restoreCommand.filter(command -> command.contains(" archive-get ")).isPresent();
     }
 
     Presence lookUp(String name) throws IOException {
@@ -70,7 +80,11 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         Path fetched = backlog.scratch(name);
         Path own = backlog.file(name, ArchiveBacklog.State.WAITING);
         try {
-            boolean delivered = shell.restore(fetch.get(), backlog.placeholder(fetched), name).ok() && Files.exists(fetched) && Files.size(fetched) > 0;
+            Programs.Result result = shell.restore(fetch.get(), backlog.placeholder(fetched), name);
+            if (!placeholderCounts && fetchesWithPgBackRest() && result.exitCode() > PGBACKREST_NOT_FOUND) {
+                return Presence.UNKNOWN;
+            }
+            boolean delivered = result.ok() && Files.exists(fetched) && Files.size(fetched) > 0;
             if (delivered && ArchiveBacklog.isSegment(name) && Files.exists(own)
                     && ArchiveBacklog.differ(fetched, own)) {
                 return Presence.CONTESTED;

@@ -276,11 +276,6 @@ public final class BacklogArchiver implements AutoCloseable {
             return true; // the operator has given it up
         }
         boolean available = backlog.add(name);
-        if (commands.hasHistory(name)) { // it may be that of another timeline, and the command may overwrite it
-            LOG.info("the archive keeps its {}", name);
-            backlog.remove(name);
-            return true;
-        }
         Optional<String> error = available ? commands.archive(name) : Optional.of("this member has no copy");
         Presence presence = error.isEmpty() ? Presence.PRESENT : commands.lookUp(name);
         if (presence == Presence.PRESENT) {

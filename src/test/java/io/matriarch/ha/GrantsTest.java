@@ -135,6 +135,13 @@ class GrantsTest {
     }
 
     @Test
+    void anUnreadableBackupKeySuspendsNothingBecauseNobodyWouldResumeIt() {
+        Situation situation = startedWithEmptyStore();
+        situation.backup = new Versioned<>(Optional.empty(), KEY, "a later format");
+        assertFalse(mayReuseTimeline(situation));
+    }
+
+    @Test
     void aClusterWithoutManagedBackupsDoesNotWait() {
         Situation situation = startedWithEmptyStore();
         situation.config = Map.of("ttl", 30);

@@ -34,7 +34,8 @@ final class UnlistedRepository {
     static boolean mayHaveNextTimeline(ClusterView view) {
         BackupState state = view.backup().value().orElse(BackupState.EMPTY);
         boolean isNewToCluster = state.stanza().isEmpty() && SiteChange.openingIn(view).isEmpty();
-        return isNewToCluster && (!isListed(view) || !Grants.ignored(view).isEmpty());
+        boolean canBeResumed = !view.backup().isUnreadable();
+        return isNewToCluster && canBeResumed && (!isListed(view) || !Grants.ignored(view).isEmpty());
     }
 
     private static boolean isListed(ClusterView view) {

@@ -20,10 +20,10 @@ class LogTrimTest {
     Path logs;
 
     @Test
-    void nothingIsCutWhileTwiceTheSizeIsFree() throws IOException {
+    void nothingIsCutWhileAsMuchStaysFreeAfterTheSourcesLogs() throws IOException {
         log("old", 10);
         log("new", 20);
-        LogTrim.apply(logs, 60 * MIB);
+        LogTrim.cut(logs, 80 * MIB, 50 * MIB);
         assertEquals(Map.of("old", 10L, "new", 20L), megabytes());
     }
 
@@ -33,14 +33,14 @@ class LogTrimTest {
         log("older", 5);
         log("old", 30);
         log("new", 14);
-        LogTrim.apply(logs, 6 * MIB);
-        assertEquals(Map.of("new", 14L, "old", 1L, "older", 5L), megabytes());
+        LogTrim.cut(logs, 24 * MIB, 30 * MIB);
+        assertEquals(Map.of("new", 14L, "old", 5L, "older", 5L), megabytes());
     }
 
     @Test
     void aFullVolumeKeepsTheLastLines() throws IOException {
         log("only", 2);
-        LogTrim.apply(logs, 0);
+        LogTrim.cut(logs, 0, 50 * MIB);
         assertEquals(Map.of("only", 2L), megabytes());
     }
 

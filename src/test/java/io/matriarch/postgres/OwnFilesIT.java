@@ -9,6 +9,7 @@ import io.matriarch.ha.Operation;
 import io.matriarch.ha.SlotName;
 import io.matriarch.ha.SlotStep;
 import io.matriarch.harness.LoopVolume;
+import io.matriarch.tools.drill.Shell;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Test;
 class OwnFilesIT extends TwoMembers {
 
     private static final int MIB = 1 << 20;
+
+    private LoopVolume volume;
 
     @Test
     void aRewindKeepsTheLogsAndTheCertificate() throws Exception {
@@ -95,7 +98,7 @@ class OwnFilesIT extends TwoMembers {
         write(a, "log/monday.log", "before");
         DataDirectory data = new DataDirectory(a.config.dataDir());
         new OwnFiles(data, new ConfigurationFiles(data, data.path(), all -> all))
-                .save(new ServerSettings(a.config, "test", new MemberName(a.name), Map.of()), OwnFiles.Logs.KEEP);
+                .saveAll(new ServerSettings(a.config, "test", new MemberName(a.name), Map.of()));
         Path later = write(a, "log/monday.log", "meanwhile");
         a.mustRun(new Operation.StartPrimary(START));
         assertEquals("meanwhile", Files.readString(later));
@@ -105,19 +108,46 @@ class OwnFilesIT extends TwoMembers {
 
     @Test
     void aLogThatLeavesNoRoomForTheRewindKeepsItsEnd() throws Exception {
-        LoopVolume.assumeAvailable();
-        try (LoopVolume volume = LoopVolume.under(a.home, 400)) {
+        divergeOnVolume(() -> {
+            Path own = writeLarge(a, 100);
+            Files.writeString(own, "the end", StandardOpenOption.APPEND);
+            writeLarge(b, 100);
+            volume.fillUpTo(80L * MIB);
+            rejoin();
+            assertOwnFiles();
+            assertFalse(Files.exists(sibling("aside-1")), "it was rewound");
+            assertTrue(Files.size(own) < 100 * MIB && Files.readString(own).endsWith("the end"));
+        });
+    }
+
+    /** pg_rewind follows the source's link, and would copy its logs to the data volume. A base backup does not. */
+    @Test
+    void largeLogsBehindLinksDoNotFillTheDataVolume() throws Exception {
+        divergeOnVolume(() -> {
+            writeLarge(b, 200);
+            for (TestMember member : List.of(a, b)) {
+                Path log = member.config.dataDir().resolve("log");
+                Path elsewhere = directory.resolve("logs-of-" + member.name);
+                Shell.must(List.of("mv", log.toString(), elsewhere.toString()));
+                Files.createSymbolicLink(log, elsewhere);
+            }
+            volume.fillUpTo(150L * MIB);
+            rejoin();
+            assertOwnFiles();
+            assertEquals(directory.resolve("logs-of-a"), Files.readSymbolicLink(a.config.dataDir().resolve("log")));
+        });
+    }
+
+    private interface Steps {
+        void run() throws IOException;
+    }
+
+    private void divergeOnVolume(Steps steps) throws Exception {
+        try (LoopVolume mounted = LoopVolume.under(a.home, 400)) {
+            volume = mounted;
             try {
                 divergeWithOwnFiles();
-                Path own = writeLarge(a, 60);
-                Files.writeString(own, "the end", StandardOpenOption.APPEND);
-                writeLarge(b, 60);
-                volume.fillUpTo(55L * MIB);
-                rejoin();
-                assertOwnFiles();
-                assertFalse(Files.exists(sibling("aside-1")), "it was rewound");
-                assertEquals(MIB, Files.size(own));
-                assertTrue(Files.readString(own).endsWith("the end"));
+                steps.run();
             } finally {
                 a.close(); // before its volume goes
                 a = TestMember.of("unused", directory);

@@ -34,8 +34,10 @@ public final class CopyRoom {
      * Moves the data aside, and removes former data until there is room: the oldest first, and at last this.
      *
      * @param contained fails unless the source of the copy supersedes the data in a directory
+     * @param beforeRemoval runs once it is certain that the present data is removed
      */
-    static Path make(DataDirectory dataDirectory, Function<Path, Proof.Premise> contained) throws IOException {
+    static Path make(DataDirectory dataDirectory, Function<Path, Proof.Premise> contained, Runnable beforeRemoval)
+            throws IOException {
         MountTable mounts = MountTable.read();
         Function<Path, Proof> ordered = data -> new Proof(Proof.Kind.ORDERED,
                 "a reinitialization was ordered, and its base backup needs the space", mounts, contained.apply(data));
@@ -50,6 +52,7 @@ public final class CopyRoom {
         Removals.requireRemovable(dataDirectory.realPath()); // once it is renamed, a clone would begin without room
         new OldData(dataDirectory, dataDirectory.realPath()).requireUnlinked(Proof.Kind.ORDERED);
         contained.apply(dataDirectory.realPath()).verify();
+        beforeRemoval.run();
         Path replaced = dataDirectory.asides().moveAside();
         dataDirectory.outer().remove(replaced, ordered.apply(replaced));
         return replaced;

@@ -2,10 +2,15 @@ package io.matriarch.postgres;
 
 import io.matriarch.config.HumanUnits;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,18 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the logs that {@link OwnFiles} keeps, until twice their size is free. A rewind or a clone brings the logs
- * of its source too, so the volume must hold both for a while.
+ * Shortens the logs that {@link OwnFiles} keeps. A rewind or a clone brings the logs of its source too, so the volume
+ * must hold both for a while. Half of the space that the source's logs leave is reserved for tables and WAL.
  */
 final class LogTrim {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogTrim.class);
-    /** What stays of a file that does not fit. */
-    private static final int END_BYTES = 1 << 20;
+    private static final long MIB = 1 << 20;
     /** What stays even on a full volume. */
-    private static final int LEAST_BYTES = 4 * END_BYTES;
-    /** Of the space that would be free without any log. */
-    private static final int SHARE = 3;
+    private static final long LEAST_BYTES = 4 * MIB;
+    /** The most that stays of a file that does not fit. The rejoin waits for that copy. */
+    private static final long LONGEST_END = 64 * MIB;
+    /** It needs only the privileges of pg_rewind. */
+    private static final String SIZE = "SELECT coalesce(sum((pg_stat_file(d || '/' || f, true)).size), 0)"
+            + " FROM (VALUES (?::text)) v (d), pg_ls_dir(d, true, false) f";
 
     private record LogFile(Path path, long size, long modified) {
     }
@@ -32,19 +39,37 @@ final class LogTrim {
     private LogTrim() {
     }
 
-    /** Does nothing to a symbolic link. A failure is only logged. */
-    static void apply(Path directory) {
-        try {
-            if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-                apply(directory, Files.getFileStore(directory).getUsableSpace());
+    /**
+     * Prepares the log directory for the copy. A link to it frees nothing.
+     *
+     * @param name the value of {@code log_directory}
+     * @return false for a link, if the source's logs are too large
+     */
+    static boolean makeRoom(Path entry, String name, UpstreamServer source) throws IOException {
+        long free = Files.getFileStore(entry.getParent()).getUsableSpace();
+        long arriving = sizeAt(source, name);
+        if (Files.isSymbolicLink(entry)) {
+            return arriving <= free / 2;
+        }
+        cut(entry, free, arriving);
+        return true;
+    }
+
+    /** Returns 0 if the size is unknown: a guess is no reason to delete logs. */
+    private static long sizeAt(UpstreamServer source, String name) {
+        try (Connection connection = source.connect(); PreparedStatement query = connection.prepareStatement(SIZE)) {
+            query.setString(1, name);
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() ? row.getLong(1) : 0;
             }
-        } catch (IOException e) {
-            LOG.warn("cannot shorten the logs in {}: {}", directory, e.toString());
+        } catch (SQLException e) {
+            LOG.warn("cannot measure the logs of {}: {}", source.name(), e.getMessage());
+            return 0;
         }
     }
 
     /** The newest files have precedence. */
-    static void apply(Path directory, long free) throws IOException {
+    static void cut(Path directory, long free, long arriving) throws IOException {
         List<LogFile> logs = new ArrayList<>();
         for (Path file : DataDirectory.entries(directory)) {
             if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(file)) {
@@ -53,34 +78,32 @@ final class LogTrim {
         }
         logs.sort(Comparator.comparingLong(LogFile::modified).reversed());
         long total = logs.stream().mapToLong(LogFile::size).sum();
-        long room = Math.max(LEAST_BYTES, (free + total) / SHARE);
+        long room = Math.max(LEAST_BYTES, (free + total - arriving) / 2);
         if (total <= room) {
             return;
         }
-        LOG.warn("the logs in {} take {}, and only {} are free; keeping at most {} of them", directory,
-                HumanUnits.size(total), HumanUnits.size(free), HumanUnits.size(room));
+        LOG.warn("the logs in {} take {}, those of the source {}, and only {} are free; keeping at most {}", directory,
+                HumanUnits.size(total), HumanUnits.size(arriving), HumanUnits.size(free), HumanUnits.size(room));
         for (LogFile log : logs) {
+            long end = Math.min(room / 2, LONGEST_END);
             if (log.size() <= room) {
                 room -= log.size();
-            } else if (END_BYTES <= room) {
-                keepEnd(log);
-                room -= END_BYTES;
+            } else if (end >= MIB) {
+                keepEnd(log, end);
+                room -= end;
             } else {
                 Files.delete(log.path());
             }
         }
     }
 
-    /** Works in place, so it needs no free space. */
-    private static void keepEnd(LogFile log) throws IOException {
-        byte[] end = new byte[END_BYTES];
-        try (RandomAccessFile file = new RandomAccessFile(log.path().toFile(), "rw")) {
-            file.seek(log.size() - END_BYTES);
-            file.readFully(end);
-            file.seek(0);
-            file.write(end);
-            file.getFD().sync();
-            file.setLength(END_BYTES);
+    /** Works in place, so it needs no free space. The end is less than half, so it survives an interruption. */
+    private static void keepEnd(LogFile log, long bytes) throws IOException {
+        try (FileChannel from = FileChannel.open(log.path());
+                FileChannel to = FileChannel.open(log.path(), StandardOpenOption.WRITE)) {
+            long copied = to.transferFrom(from.position(log.size() - bytes), 0, bytes);
+            to.force(false);
+            to.truncate(copied);
         }
     }
 }

@@ -39,47 +39,60 @@ public record OwnFiles(DataDirectory live, ConfigurationFiles files) {
     private static final Map<String, String> TLS_PARAMETERS = Map.of("ssl_cert_file", "server.crt",
             "ssl_key_file", "server.key", "ssl_ca_file", "", "ssl_crl_file", "", "ssl_crl_dir", "",
             "ssl_dh_params_file", "");
-    private static final List<String> TLS_LOGIN_OPTIONS =
-            List.of("sslcert", "sslkey", "sslrootcert", "sslcrl", "sslcrldir");
-
-    /** What happens to the log directory. */
-    @Internal
-    public enum Logs {
-        /** It stays with the old data. */
-        LEAVE,
-        KEEP,
-        /** Its space would otherwise become free for the new data, so {@link LogTrim} applies. */
-        KEEP_WHAT_FITS
-    }
+    private static final List<String> TLS_LOGIN_OPTIONS = List.of("sslcert", "sslkey", "sslrootcert", "sslcrl");
 
     private Path place() {
         return live.sibling("own");
     }
 
-    /** Moves the files out of the stopped data. Half-rewound data has its source's files, and is left alone. */
-    public void save(ServerSettings settings, Logs logs) {
+    /** Moves only the TLS files out of the stopped data. */
+    public void saveTlsFiles(ServerSettings settings) {
+        save(settings, false);
+    }
+
+    void saveAll(ServerSettings settings) {
+        save(settings, true);
+    }
+
+    /** Half-rewound data has its source's files, and is left alone. */
+    private void save(ServerSettings settings, boolean withLogs) {
         if (live.marks().isHalfRewound()) {
             return;
         }
         putBack();
         try {
             Map<String, String> parameters = files.inEffect();
-            Set<Path> own = new TreeSet<>();
+            Set<Path> own = new TreeSet<>(withLogs ? entriesFor(logDirectory(parameters)) : List.of());
             for (String name : tlsNames(parameters, settings.authentication())) {
                 own.addAll(entriesFor(name));
-            }
-            if (logs != Logs.LEAVE) {
-                for (Path entry : entriesFor(parameters.getOrDefault("log_directory", "log"))) {
-                    if (logs == Logs.KEEP_WHAT_FITS) {
-                        LogTrim.apply(entry); // first, because a full volume has no room for main.own
-                    }
-                    own.add(entry);
-                }
             }
             own.forEach(this::moveOut);
         } catch (IOException | InvalidPathException e) {
             LOG.warn("cannot keep the logs and TLS files in {}: {}", live.path(), e.toString());
         }
+    }
+
+    /**
+     * Shortens the logs, if their space is needed for the copy from this source.
+     *
+     * @return false if they are behind a link, and the source's logs would fill the data volume in a rewind
+     */
+    boolean makeRoomForLogsOf(UpstreamServer source) {
+        putBack();
+        boolean fits = true;
+        try {
+            String name = logDirectory(files.inEffect());
+            for (Path entry : entriesFor(name)) {
+                fits &= LogTrim.makeRoom(entry, name, source);
+            }
+        } catch (IOException | InvalidPathException e) {
+            LOG.warn("cannot shorten the logs in {}: {}", live.path(), e.toString());
+        }
+        return fits;
+    }
+
+    private static String logDirectory(Map<String, String> parameters) {
+        return parameters.getOrDefault("log_directory", "log");
     }
 
     private static List<String> tlsNames(Map<String, String> parameters, PostgresqlConfig.Authentication logins) {

@@ -282,11 +282,15 @@ final class Rejoin {
         parts.creation().requirePort(copying);
         parts.rewind().saveUnarchivedWal(work); // first, because archiving it may make the room
         checkPlace(!mayRemove);
+        OwnFiles own = new OwnFiles(parts.dataDirectory(), parts.files());
+        own.saveAll(copying);
+        Runnable shortenLogs = () -> {
+            own.makeRoomForLogsOf(source);
+            own.saveAll(copying);
+        };
         try {
-            boolean lacksRoom = mayRemove && CopyRoom.obstacle(parts.dataDirectory()).isPresent();
-            new OwnFiles(parts.dataDirectory(), parts.files())
-                    .save(copying, lacksRoom ? OwnFiles.Logs.KEEP_WHAT_FITS : OwnFiles.Logs.KEEP);
-            Path aside = mayRemove ? CopyRoom.make(parts.dataDirectory(), data -> isContained(data, source))
+            Path aside = mayRemove
+                    ? CopyRoom.make(parts.dataDirectory(), data -> isContained(data, source), shortenLogs)
                     : parts.dataDirectory().asides().moveAside();
             if (Files.exists(aside)) {
                 LOG.warn("moved the data directory to {}", aside);

@@ -161,7 +161,10 @@ public final class Rewind {
         OwnFiles own = new OwnFiles(dataDirectory, files);
         work.preparing(true);
         try {
-            own.save(settings, OwnFiles.Logs.KEEP_WHAT_FITS);
+            if (!own.makeRoomForLogsOf(upstream)) {
+                throw new OperationFailedException("pg_rewind would fill the data volume with the logs of " + upstream);
+            }
+            own.saveAll(settings);
             rewind(work, upstream, settings);
         } finally {
             own.putBack();

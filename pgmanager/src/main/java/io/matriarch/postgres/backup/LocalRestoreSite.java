@@ -336,7 +336,7 @@ public final class LocalRestoreSite implements RestoreSite, AutoCloseable {
             work.show(PostgresState.STOPPED);
             if (step.kind() != Operation.RestoreStep.Kind.PROMOTE) {
                 parts.rewind().saveBeforeExchange(work);
-                new OwnFiles(live, parts.files()).save(settings.get(), OwnFiles.Logs.LEAVE);
+                new OwnFiles(live, parts.files()).saveTlsFiles(settings.get());
             }
             return switch (step.kind()) {
                 case GIVE_UP -> giveUp(step.id());

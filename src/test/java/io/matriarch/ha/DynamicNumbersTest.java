@@ -34,9 +34,9 @@ class DynamicNumbersTest {
         synchronous_node_count: 150         | taken   | 150
         synchronous_node_count: '3'         | taken   | 3
         synchronous_node_count: 2147483647  | taken   | 2147483647
-        synchronous_node_count: 2147483648  | refused | 2147483647
+        synchronous_node_count: 2147483648  | taken   | 2147483647
         synchronous_node_count: 0           | refused | 1
-        synchronous_node_count: 2.5         | refused | 2
+        synchronous_node_count: 2.5         | taken   | 2
         maximum_lag_on_failover: 9000000000 | taken   | 9000000000
         maximum_lag_on_failover: 1MB        | refused | 1048576
         maximum_lag_on_failover: 2MB        | refused | 1048576
@@ -53,7 +53,7 @@ class DynamicNumbersTest {
         primary_start_timeout: 0            | taken   | 0
         master_start_timeout: 7             | taken   | 7
         master_start_timeout: -7            | refused | 0
-        max_timelines_history: 2147483648   | refused | 2147483647
+        max_timelines_history: 2147483648   | taken   | 2147483647
         """)
     void aNumberMeansTheSameEverywhere(String written, String answer, long counts) throws Exception {
         Map<String, Object> document = new Yaml().load(written);

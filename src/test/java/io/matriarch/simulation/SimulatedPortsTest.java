@@ -28,6 +28,8 @@ class SimulatedPortsTest {
     private static final Map<String, String> REASONS = Map.ofEntries(
             entry("OperatorStore.foreignAnswers()", ONE_STORE),
             entry("OperatorStore.identity()", ONE_STORE),
+            entry("OperatorStore.lastFailure(HostPort)", "only a command's error message asks"),
+            entry("OperatorStore.origin()", "only the metrics ask"),
             entry("OperatorStore.probedPeer()", "an operator holds no lock"),
             entry("OperatorStore.reachesMajority()", "only an agent with a suspended primary asks"),
             entry("RaftPeer$RangeWatch.seen()", "only the etcd API asks, which is not simulated"),
@@ -46,6 +48,8 @@ class SimulatedPortsTest {
             entry("SimulatedSettings.read(Runnable)", "simulated settings have no files that could hang"),
             entry("SimulatedStore.foreignAnswers()", ONE_STORE),
             entry("SimulatedStore.identity()", ONE_STORE),
+            entry("SimulatedStore.lastFailure(HostPort)", "only a command's error message asks"),
+            entry("SimulatedStore.origin()", "only the metrics ask"),
             entry("SimulatedStore.reachesMajority()",
                     "not modeled: a suspension always has the shorter limit, as without a connected majority"));
 

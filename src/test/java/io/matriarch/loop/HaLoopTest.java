@@ -67,6 +67,22 @@ class HaLoopTest {
     }
 
     @Test
+    void theLockIsNotTakenUntilEveryRivalCouldBeAsked() {
+        Loops loops = new Loops(Situation.unlocked().seen());
+        HaLoop loop = loops.loop();
+        loops.skipsMembers = true;
+        for (int i = 0; i < 5; i++) {
+            loop.tick();
+            loops.clock.pass(100);
+        }
+        assertFalse(loops.dcs.calls.stream().anyMatch(c -> c.startsWith("acquireLock")), loops.dcs.calls::toString);
+
+        loops.skipsMembers = false;
+        loop.tick();
+        assertTrue(loops.dcs.calls.stream().anyMatch(c -> c.startsWith("acquireLock")));
+    }
+
+    @Test
     void theJournalHasWhatWasDecidedAndWhatFailed() {
         Loops loops = new Loops(Situation.unlocked().seen());
         loops.dcs.result = FakeDcs.rejected();

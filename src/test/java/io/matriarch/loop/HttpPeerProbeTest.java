@@ -10,11 +10,14 @@ import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
 import io.matriarch.cluster.Timeline;
 import io.matriarch.config.Credentials;
+import io.matriarch.config.OwnThread;
 import io.matriarch.config.Secret;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Tick;
+import io.matriarch.identity.ForeignAnswers;
+import io.matriarch.identity.MemberIdentity;
 import io.matriarch.tls.LogLines;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,13 +25,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 
@@ -255,6 +261,51 @@ class HttpPeerProbeTest {
                 throw new java.io.UncheckedIOException(e);
             }
         });
+    }
+
+    @Test
+    void reservedThreadsAskWhenNoneCanBeStarted() throws IOException {
+        AtomicInteger places = new AtomicInteger(100);
+        List<Thread> made = new ArrayList<>();
+        try (ServerSocket peer = listener(); HttpPeerProbe probe = limited(places, made)) {
+            probe.reserveThreads();
+            places.set(0);
+            while (!made.stream().allMatch(thread -> thread.getState() == Thread.State.WAITING)) {
+                Thread.yield();
+            }
+            serve(peer, "HTTP/1.0 200 OK\r\n\r\nAccepted");
+
+            assertEquals(Set.of(B),
+                    probe.failsafe(Map.of(B, url(peer.getLocalPort())), "{}", Duration.ofMinutes(1)).keySet());
+        }
+    }
+
+    @Test
+    void aNeededMemberGetsTheLastThreadAndIsReportedIfThereIsNone() throws IOException {
+        Tick begun = Ticker.system().now();
+        try (ServerSocket silent = listener();
+             HttpPeerProbe probe = limited(new AtomicInteger(1), new ArrayList<>())) {
+            Map<MemberName, String> urls = new TreeMap<>(
+                    Map.of(B, url(silent.getLocalPort()), C, url(silent.getLocalPort())));
+            probe.ask(urls, Set.of(C), Set.of(B), Duration.ZERO);
+            assertFalse(probe.hasSkippedSince(begun));
+
+            probe.ask(urls, Set.of(C), Set.of(B), Duration.ZERO);
+            assertTrue(probe.hasSkippedSince(begun));
+            assertFalse(probe.hasSkippedSince(Ticker.system().now().plus(Duration.ofNanos(1))));
+        }
+    }
+
+    private static HttpPeerProbe limited(AtomicInteger places, List<Thread> made) {
+        return new HttpPeerProbe(Ticker.system(), () -> null, () -> MemberIdentity.UNKNOWN,
+                new ForeignAnswers(System::nanoTime), task -> {
+                    if (places.getAndDecrement() <= 0) {
+                        return null;
+                    }
+                    Thread thread = new OwnThread("limited-probe").newThread(task);
+                    made.add(thread);
+                    return thread;
+                });
     }
 
     private static HttpPeerProbe probe() {

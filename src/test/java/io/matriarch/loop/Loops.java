@@ -8,6 +8,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
 import io.matriarch.ha.Situation;
+import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class Loops {
     final HaPorts ports;
     HaSettings settings;
     int reloads;
+    boolean skipsMembers;
 
     Loops(Observation seen) {
         postgres = new FakePostgres(seen.postgres());
@@ -53,6 +55,11 @@ final class Loops {
                                                Set<MemberName> welcome, Duration patience) {
             asked.add(needed + " " + welcome);
             return Map.of();
+        }
+
+        @Override
+        public boolean hasSkippedSince(Tick since) {
+            return skipsMembers;
         }
 
         @Override

@@ -142,6 +142,7 @@ final class Agent {
                 dcs.identity().orElse(""), board.systemIdentifier());
         ForeignAnswers foreign = new ForeignAnswers(System::nanoTime);
         peers = new HttpPeerProbe(ticker, memberTls, identity, foreign);
+        peers.reserveThreads();
         peers.logInWith(login(config));
         if (LateRemoval.isNoted(config)) {
             board.announceRemoval();

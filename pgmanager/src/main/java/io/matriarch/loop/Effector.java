@@ -15,6 +15,7 @@ import io.matriarch.ha.Observation;
 import io.matriarch.ha.Operation;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.Tick;
 import io.matriarch.ha.Ungranted;
 import io.matriarch.postgres.Postgres;
 import io.matriarch.postgres.RestoreSite;
@@ -44,6 +45,8 @@ final class Effector {
     private static final String FRESH_LOOK = "?max_age=0";
     private static final int HAND_OVER_TRIES = 4;
     private static final Outcome NO_LOCK = new Outcome(Optional.of("the lock is not held any more"));
+    private static final Outcome UNASKED = new Outcome(Optional.of("no thread was free to ask a member that may have"
+            + " more WAL. If the limit on processes is reached, close connections to PostgreSQL, or raise that limit"));
 
     private final HaPorts ports;
     private final LeaderLockKeeper keeper;
@@ -51,6 +54,7 @@ final class Effector {
     private final LockLease lockLease;
     private final Deadline deadline;
     private Map<MemberName, PeerReport> peers = Map.of();
+    private Optional<Tick> askedAt = Optional.empty();
     private Map<MemberName, CutVote> cuts = Map.of();
     private Revision synced = Revision.ABSENT;
     private Optional<Effect.Exit> exit = Optional.empty();
@@ -105,6 +109,10 @@ final class Effector {
 
     private Optional<Outcome> onLock(Effect effect, Observation seen) {
         if (effect instanceof Effect.AcquireLeaderLock e) {
+            if (askedAt.filter(ports.peers()::hasSkippedSince).isPresent()) {
+                askedAt = Optional.empty(); // the next race asks again
+                return Optional.of(UNASKED);
+            }
             Duration timeout = LeaseSpans.longer(WRITE, writeTimeout(seen));
             return Optional.of(acquire(seen, (lease, duration) -> e.sync().isPresent()
                     ? ports.dcs().acquireLock(seen.settings().me(), lease, duration, e.sync().get(), timeout)
@@ -182,6 +190,7 @@ final class Effector {
             String look = seen.lock().lock().isPresent() ? asHolder : WHOLE_LOOK;
             urls.replaceAll((name, url) -> e.needed().contains(name) ? url + look : url);
         }
+        askedAt = Optional.of(ports.ticker().now());
         peers = urls.isEmpty() ? Map.of() : ports.peers().ask(urls, e.needed(), e.welcome(), deadline.of(e.patience(), seen.mayWrite()));
     }
 

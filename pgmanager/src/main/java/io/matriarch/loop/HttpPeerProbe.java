@@ -6,6 +6,7 @@ import io.matriarch.config.Credentials;
 import io.matriarch.config.Internal;
 import io.matriarch.config.OwnThread;
 import io.matriarch.config.Secret;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.config.WorkerPool;
 import io.matriarch.ha.Contacts.Probes;
 import io.matriarch.ha.CutVote;
@@ -23,11 +24,13 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -55,6 +58,8 @@ public final class HttpPeerProbe implements PeerProbe {
     /** Ends before TCP repeats its SYN. Otherwise all probes of an interruption would begin TLS handshakes after it. */
     private static final Duration ONE_SYN = Duration.ofMillis(900);
     private static final int MOST_THREADS = 64;
+    /** A failsafe call among five members takes five. */
+    private static final int RESERVED_THREADS = 6;
 
     private final Ticker ticker;
     private final PeerConnections connections;
@@ -62,10 +67,10 @@ public final class HttpPeerProbe implements PeerProbe {
     private final HeardReports heard = new HeardReports();
     private final SlowMembers slow = new SlowMembers();
     private volatile Optional<Credentials> login = Optional.empty();
+    private volatile Optional<Tick> skippedAt = Optional.empty();
     /** Of the loop's thread alone, as {@link #cut} is. */
     private VoteRound round = new VoteRound(null);
-    private final ThreadPoolExecutor threads = new WorkerPool(0, MOST_THREADS, 10, TimeUnit.SECONDS,
-            new SynchronousQueue<>(), new OwnThread("peer-probe"));
+    private final ThreadPoolExecutor threads;
 
     /** @param tls for members whose URL begins with {@code https}; asked for only then */
     public HttpPeerProbe(Ticker ticker, Supplier<SSLSocketFactory> tls) {
@@ -75,9 +80,22 @@ public final class HttpPeerProbe implements PeerProbe {
     /** Creates a probe that checks who answers, and records other members in {@code foreign}. */
     public HttpPeerProbe(Ticker ticker, Supplier<SSLSocketFactory> tls, Supplier<MemberIdentity> own,
                          ForeignAnswers foreign) {
+        this(ticker, tls, own, foreign, new OwnThread("peer-probe"));
+    }
+
+    HttpPeerProbe(Ticker ticker, Supplier<SSLSocketFactory> tls, Supplier<MemberIdentity> own, ForeignAnswers foreign,
+                  ThreadFactory factory) {
+        this.threads = new WorkerPool(0, MOST_THREADS, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
         this.identities = new PeerIdentities(own, foreign);
         this.ticker = ticker;
         this.connections = new PeerConnections(ticker, tls);
+    }
+
+    /** Starts threads that stay, so that a race and the failsafe mode also work at the limit on processes. */
+    @Internal
+    public void reserveThreads() {
+        threads.setCorePoolSize(RESERVED_THREADS);
+        ThreadLimit.attempt(threads::prestartAllCoreThreads); // otherwise the next questions start them
     }
 
     /** @param wanted what the members want to see before they let themselves be cut, from now on. Threads: any */
@@ -94,12 +112,29 @@ public final class HttpPeerProbe implements PeerProbe {
         // Questions to a member that accepts connections and never answers must not use up the threads.
         boolean hasSpareThreads = threads.getActiveCount() < MOST_THREADS / 4;
         Duration latest = hasSpareThreads ? LeaseSpans.longer(brief, SlowMembers.LONGEST_WAIT) : brief;
-        send(apiUrls, answers, (name, url) -> status(name, url, asked, latest, brief));
+        BiFunction<MemberName, String, Optional<PeerReport>> question =
+                (name, url) -> status(name, url, asked, latest, brief);
+        Map<MemberName, String> others = new LinkedHashMap<>(apiUrls);
+        others.keySet().removeAll(needed);
         Set<MemberName> needs = new HashSet<>(needed);
         needs.retainAll(apiUrls.keySet());
+        // The needed go first, or a dead former leader could take each thread that becomes free.
+        for (MemberName name : needs) {
+            execute(() -> answers.settle(name, question.apply(name, apiUrls.get(name))), () -> {
+                skippedAt = Optional.of(ticker.now());
+                answers.settle(name, Optional.empty());
+            });
+        }
+        send(others, answers, question);
         Set<MemberName> everyone = new HashSet<>(needs);
         welcome.stream().filter(apiUrls::containsKey).forEach(everyone::add);
         return answers.await(needs, everyone, ticker, patience);
+    }
+
+    @Internal
+    @Override
+    public boolean hasSkippedSince(Tick since) {
+        return skippedAt.filter(at -> !at.isBefore(since)).isPresent();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.matriarch.ha.Contacts.Probes;
 import io.matriarch.ha.CutVote;
 import io.matriarch.ha.OperatorIntent;
 import io.matriarch.ha.PeerReport;
+import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,12 @@ public interface PeerProbe extends AutoCloseable {
      */
     Map<MemberName, PeerReport> ask(Map<MemberName, String> apiUrls, Set<MemberName> needed,
                                     Set<MemberName> welcome, Duration patience);
+
+    /** Returns whether an {@link #ask} since then has left out a needed member for lack of a thread. */
+    @Internal
+    default boolean hasSkippedSince(Tick since) {
+        return false;
+    }
 
     /** Asks members for a sign of life, everyone at once, and returns without waiting. What they answer is {@link #heard}. */
     default void call(Map<MemberName, String> apiUrls) {

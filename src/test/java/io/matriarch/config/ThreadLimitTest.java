@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +25,9 @@ class ThreadLimitTest {
 
     @AfterEach
     void close() {
-        pool.shutdownNow();
+        if (pool != null) {
+            pool.shutdownNow();
+        }
         ThreadLimit.forget();
     }
 
@@ -66,5 +70,33 @@ class ThreadLimitTest {
         refusing.set(true);
 
         assertEquals(only, pool.submit(Thread::currentThread).get());
+    }
+
+    @Test
+    void aFewFreePlacesAreNoRoom() {
+        List<Thread> probes = new ArrayList<>();
+
+        assertFalse(ThreadLimit.hasRoom(limitedTo(3, probes)));
+
+        assertTrue(probes.stream().noneMatch(Thread::isAlive));
+    }
+
+    @Test
+    void theProbesForRoomLeaveItFree() {
+        ThreadLimit.forget();
+        List<Thread> probes = new ArrayList<>();
+
+        assertTrue(ThreadLimit.hasRoom(limitedTo(100, probes)));
+
+        assertTrue(probes.stream().noneMatch(Thread::isAlive));
+    }
+
+    private ThreadFactory limitedTo(int places, List<Thread> made) {
+        return task -> {
+            refusing.set(made.stream().filter(Thread::isAlive).count() >= places);
+            Thread thread = thread(task);
+            made.add(thread);
+            return thread;
+        };
     }
 }

@@ -1,9 +1,12 @@
 package io.matriarch.config;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -23,6 +26,9 @@ public final class ThreadLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLimit.class);
     private static final int SPARE_THREADS = 4;
+    /** For the reopening of a Raft peer: the threads of its log, its role and its followers. */
+    private static final int ROOM = 16;
+    private static final ThreadFactory PROBES = new OwnThread("limit-probe");
     /** A single free place does not show that the shortage is over. */
     private static final long LASTING_NANOS = Duration.ofSeconds(10).toNanos();
     private static final Executor LATER = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
@@ -60,7 +66,38 @@ public final class ThreadLimit {
 
     /** Returns whether a thread is refused now, or was a moment ago. */
     public static boolean isReached() {
-        return !attempt(new OwnThread("limit-probe").newThread(() -> { })::start) || wasRefusedLately();
+        return !attempt(PROBES.newThread(() -> { })::start) || wasRefusedLately();
+    }
+
+    /** Returns whether work that needs several new threads, and cannot survive a refusal, may begin. */
+    public static boolean hasRoom() {
+        return hasRoom(PROBES);
+    }
+
+    static boolean hasRoom(ThreadFactory threads) {
+        return !wasRefusedLately() && canHold(ROOM, threads);
+    }
+
+    /** Runs so many threads at once, and waits for their end, so that they leave their places to the caller. */
+    private static boolean canHold(int count, ThreadFactory threads) {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        List<Thread> probes = new ArrayList<>();
+        boolean areHeld = attempt(() -> {
+            while (probes.size() < count) {
+                Thread probe = threads.newThread(released::join);
+                probe.start();
+                probes.add(probe);
+            }
+        });
+        released.complete(null);
+        try {
+            for (Thread probe : probes) {
+                probe.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return areHeld;
     }
 
     /** Gives a task to an idle spare thread, and returns false if there is none. */

@@ -207,6 +207,12 @@ final class ContactWatch implements AutoCloseable {
         }
     }
 
+    /** Returns whether the other voters that are not known to be down are a majority. Threads: any. */
+    boolean mayOthersElect() {
+        long running = others().stream().filter(voter -> !paths.isCutOff(voter.address())).count();
+        return 2 * running > server.peers().size();
+    }
+
     private List<Leadership.Voter> others() {
         return server.peers().stream().map(Leadership::voter).filter(voter -> !voter.id().equals(server.id())).toList();
     }

@@ -84,7 +84,7 @@ final class GroupOrders {
 
     /** Hands the Raft leadership to another peer, or with null to whoever takes it; false when that did not work. */
     CompletableFuture<Boolean> transferTo(RaftPeerId target, Duration timeout) {
-        if (ThreadLimit.isReached()) { // without the thread of its timeout, a transfer could block all writes for good
+        if (!ThreadLimit.hasRoom()) { // without the thread of its timeout, a transfer could block all writes for good
             return CompletableFuture.completedFuture(false);
         }
         try {

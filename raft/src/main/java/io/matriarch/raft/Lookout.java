@@ -87,8 +87,9 @@ final class Lookout implements AutoCloseable {
     }
 
     private synchronized void leaveLead(boolean steppedDown) {
-        if (!steppedDown && !closed && server.lead().isPresent() && !reopen("Ratis does not give up the leadership")) {
-            server.closeGroup(); // so that the others elect a leader
+        boolean stillLeads = !steppedDown && !closed && server.lead().isPresent();
+        if (stillLeads && !reopen("Ratis does not give up the leadership") && contact.mayOthersElect()) {
+            server.closeGroup(); // so that they do; otherwise the group needs this peer, whose stall may pass
         }
     }
 
@@ -261,7 +262,7 @@ final class Lookout implements AutoCloseable {
         if (!isOpenable()) {
             return true;
         }
-        if (ThreadLimit.isReached()) {
+        if (!ThreadLimit.hasRoom()) {
             return false; // it could only be closed, whereas now it may still vote and store entries
         }
         LOG.warn("{}; the Raft peer is reopened from {}.", why, directory.root());

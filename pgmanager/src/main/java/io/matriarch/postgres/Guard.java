@@ -4,6 +4,7 @@ import io.matriarch.cluster.GuardKill;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.Revision;
 import io.matriarch.config.OwnThread;
+import io.matriarch.config.ThreadLimit;
 import io.matriarch.config.WatchdogConfig;
 import io.matriarch.doctor.SuspensionObstacle;
 import io.matriarch.ha.GuardState;
@@ -356,7 +357,8 @@ final class Guard implements AutoCloseable {
             Process process = launcher.start(launcher.adoption(postmaster, order));
             LOG.info("the running PostgreSQL, pid {}, gets a guard, pid {}", postmaster.pid(), process.pid());
             Optional<GuardAnswer> answer = awaitStart(launcher, process, ADOPTION_MILLIS);
-            if (answer.isEmpty()) {
+            // At the limit, the thread that reads its answer may be missing, and its twin would kill the server.
+            if (answer.isEmpty() && !ThreadLimit.isReached()) {
                 process.destroyForcibly();
             } else {
                 var unused = process.onExit().whenComplete((guard, threadRefused) -> ended.run());

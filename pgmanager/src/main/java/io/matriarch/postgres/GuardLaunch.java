@@ -57,7 +57,7 @@ public final class GuardLaunch {
                 .redirectInput(Path.of("/dev/null").toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.file().toFile()));
         Programs.cleanEnvironment(builder.environment());
-        return ProcessStart.of(builder);
+        return ProcessStart.neverKilled(builder); // the twin of a killed guard would kill the running server
     }
 
     /** The words that start a server under a guard. */

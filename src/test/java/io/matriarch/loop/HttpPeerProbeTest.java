@@ -296,6 +296,20 @@ class HttpPeerProbeTest {
         }
     }
 
+    @Test
+    void aPoolThatIsFullOfUnansweredQuestionsIsNoShortage() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
+                HttpPeerProbe probe = probe()) {
+            Tick begun = Ticker.system().now();
+            Map<MemberName, String> urls = new TreeMap<>();
+            for (int i = 0; i < 100; i++) {
+                urls.put(new MemberName("m" + i), url(silent.getLocalPort()));
+            }
+            assertEquals(Map.of(), probe.ask(urls, urls.keySet(), Set.of(), Duration.ZERO));
+            assertFalse(probe.hasSkippedSince(begun));
+        }
+    }
+
     private static HttpPeerProbe limited(AtomicInteger places, List<Thread> made) {
         return new HttpPeerProbe(Ticker.system(), () -> null, () -> MemberIdentity.UNKNOWN,
                 new ForeignAnswers(System::nanoTime), task -> {

@@ -34,6 +34,7 @@ class SimulatedPortsTest {
             entry("OperatorStore.reachesMajority()", "only an agent with a suspended primary asks"),
             entry("RaftPeer$RangeWatch.seen()", "only the etcd API asks, which is not simulated"),
             entry("SimulatedLocalState.renewal(long)", "the default derives it from methods that are simulated"),
+            entry("SimulatedPeers.hasSkippedSince(Tick)", "not modeled: a simulated agent never lacks a thread"),
             entry("SimulatedPeers.probe(MemberName, String)", "the default is call(), and no attempt stays open here"),
             entry("SimulatedPeers.slack(MemberName)",
                     "not modeled: a standby whose answers are often late gets no more time than any other"),

@@ -121,7 +121,10 @@ public final class HttpPeerProbe implements PeerProbe {
         // The needed go first, or a dead former leader could take each thread that becomes free.
         for (MemberName name : needs) {
             execute(() -> answers.settle(name, question.apply(name, apiUrls.get(name))), () -> {
-                skippedAt = Optional.of(ticker.now());
+                // A pool that is full of unanswered questions is no shortage, and must not delay a failover.
+                if (threads.getPoolSize() < MOST_THREADS) {
+                    skippedAt = Optional.of(ticker.now());
+                }
                 answers.settle(name, Optional.empty());
             });
         }

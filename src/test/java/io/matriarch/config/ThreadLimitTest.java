@@ -76,7 +76,7 @@ class ThreadLimitTest {
     void aFewFreePlacesAreNoRoom() {
         List<Thread> probes = new ArrayList<>();
 
-        assertFalse(ThreadLimit.hasRoom(limitedTo(3, probes)));
+        assertFalse(ThreadLimit.hasRoom(16, limitedTo(3, probes)));
 
         assertTrue(probes.stream().noneMatch(Thread::isAlive));
     }
@@ -86,7 +86,7 @@ class ThreadLimitTest {
         ThreadLimit.forget();
         List<Thread> probes = new ArrayList<>();
 
-        assertTrue(ThreadLimit.hasRoom(limitedTo(100, probes)));
+        assertTrue(ThreadLimit.hasRoom(16, limitedTo(100, probes)));
 
         assertTrue(probes.stream().noneMatch(Thread::isAlive));
     }

@@ -26,8 +26,6 @@ public final class ThreadLimit {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadLimit.class);
     private static final int SPARE_THREADS = 4;
-    /** For the reopening of a Raft peer: the threads of its log, its role and its followers. */
-    private static final int ROOM = 16;
     private static final ThreadFactory PROBES = new OwnThread("limit-probe");
     /** A single free place does not show that the shortage is over. */
     private static final long LASTING_NANOS = Duration.ofSeconds(10).toNanos();
@@ -69,13 +67,13 @@ public final class ThreadLimit {
         return !attempt(PROBES.newThread(() -> { })::start) || wasRefusedLately();
     }
 
-    /** Returns whether work that needs several new threads, and cannot survive a refusal, may begin. */
-    public static boolean hasRoom() {
-        return hasRoom(PROBES);
+    /** Returns whether work that needs so many new threads, and cannot survive a refusal, may begin. */
+    public static boolean hasRoom(int count) {
+        return hasRoom(count, PROBES);
     }
 
-    static boolean hasRoom(ThreadFactory threads) {
-        return !wasRefusedLately() && canHold(ROOM, threads);
+    static boolean hasRoom(int count, ThreadFactory threads) {
+        return !wasRefusedLately() && canHold(count, threads);
     }
 
     /** Runs so many threads at once, and waits for their end, so that they leave their places to the caller. */

@@ -34,6 +34,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 /** What Ratis is asked to do with the group itself, rather than with the state it replicates. Threads: any. */
 final class GroupOrders {
 
+    /** Without the thread of its timeout, a transfer could block all writes for good. The new role needs one too. */
+    private static final int THREADS_TO_TRANSFER = 4;
+
     private static final long SNAPSHOT_MILLIS = 60_000;
 
     private final RaftServer server;
@@ -84,7 +87,7 @@ final class GroupOrders {
 
     /** Hands the Raft leadership to another peer, or with null to whoever takes it; false when that did not work. */
     CompletableFuture<Boolean> transferTo(RaftPeerId target, Duration timeout) {
-        if (!ThreadLimit.hasRoom()) { // without the thread of its timeout, a transfer could block all writes for good
+        if (!ThreadLimit.hasRoom(THREADS_TO_TRANSFER)) {
             return CompletableFuture.completedFuture(false);
         }
         try {

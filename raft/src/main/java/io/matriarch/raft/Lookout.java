@@ -25,6 +25,8 @@ import org.slf4j.LoggerFactory;
 final class Lookout implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lookout.class);
+    /** Those of the peer's log, its role and its followers. */
+    private static final int THREADS_TO_REOPEN = 16;
     private static final long LOOK_MILLIS = 1_000;
     private static final long REPEAT_NANOS = Duration.ofSeconds(3).toNanos();
     private static final long TRANSFER_MILLIS = 1_000;
@@ -262,7 +264,7 @@ final class Lookout implements AutoCloseable {
         if (!isOpenable()) {
             return true;
         }
-        if (!ThreadLimit.hasRoom()) {
+        if (!ThreadLimit.hasRoom(THREADS_TO_REOPEN)) {
             return false; // it could only be closed, whereas now it may still vote and store entries
         }
         LOG.warn("{}; the Raft peer is reopened from {}.", why, directory.root());

@@ -69,7 +69,8 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
     }
 
     Presence lookUp(String name) throws IOException {
-        return lookUp(name, true);
+        boolean replacesPlaceholder = name.endsWith(".history") && fetchesWithPgBackRest();
+        return lookUp(name, !replacesPlaceholder);
     }
 
     private Presence lookUp(String name, boolean placeholderCounts) throws IOException {

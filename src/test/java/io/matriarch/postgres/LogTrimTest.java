@@ -1,6 +1,8 @@
 package io.matriarch.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -39,9 +41,25 @@ class LogTrimTest {
 
     @Test
     void aFullVolumeKeepsTheLastLines() throws IOException {
-        log("only", 2);
-        LogTrim.cut(logs, 0, 50 * MIB);
-        assertEquals(Map.of("only", 2L), megabytes());
+        log("only", 3);
+        assertTrue(LogTrim.cut(logs, 0, MIB));
+        assertEquals(Map.of("only", 3L), megabytes());
+    }
+
+    @Test
+    void nothingIsCutForLogsThatWouldNotFitAnyway() throws IOException {
+        log("only", 30);
+        assertFalse(LogTrim.cut(logs, 10 * MIB, 50 * MIB));
+        assertEquals(Map.of("only", 30L), megabytes());
+    }
+
+    @Test
+    void logsBehindALinkAreNeitherCutNorCountedAsSpace(@TempDir Path data) throws IOException {
+        log("only", 30);
+        Path link = Files.createSymbolicLink(data.resolve("log"), logs);
+        assertTrue(LogTrim.cut(link, 50 * MIB, 40 * MIB));
+        assertFalse(LogTrim.cut(link, 50 * MIB, 48 * MIB));
+        assertEquals(Map.of("only", 30L), megabytes());
     }
 
     /** Each file is newer than the one before. */

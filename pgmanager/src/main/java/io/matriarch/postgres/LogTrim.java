@@ -29,6 +29,8 @@ final class LogTrim {
     private static final long LEAST_BYTES = 4 * MIB;
     /** The most that stays of a file that does not fit. The rejoin waits for that copy. */
     private static final long LONGEST_END = 64 * MIB;
+    /** The share of the space that the source's logs may take. */
+    private static final double MOST_FOR_SOURCE = 0.9;
     /** It needs only the privileges of pg_rewind. */
     private static final String SIZE = "SELECT coalesce(sum((pg_stat_file(d || '/' || f, true)).size), 0)"
             + " FROM (VALUES (?::text)) v (d), pg_ls_dir(d, true, false) f";
@@ -43,16 +45,10 @@ final class LogTrim {
      * Prepares the log directory for the copy. A link to it frees nothing.
      *
      * @param name the value of {@code log_directory}
-     * @return false for a link, if the source's logs are too large
+     * @return false, with nothing cut, if the source's logs would fill the volume even without the member's own
      */
     static boolean makeRoom(Path entry, String name, UpstreamServer source) throws IOException {
-        long free = Files.getFileStore(entry.getParent()).getUsableSpace();
-        long arriving = sizeAt(source, name);
-        if (Files.isSymbolicLink(entry)) {
-            return arriving <= free / 2;
-        }
-        cut(entry, free, arriving);
-        return true;
+        return cut(entry, Files.getFileStore(entry.getParent()).getUsableSpace(), sizeAt(source, name));
     }
 
     /** Returns 0 if the size is unknown: a guess is no reason to delete logs. */
@@ -69,9 +65,9 @@ final class LogTrim {
     }
 
     /** The newest files have precedence. */
-    static void cut(Path directory, long free, long arriving) throws IOException {
+    static boolean cut(Path directory, long free, long arriving) throws IOException {
         List<LogFile> logs = new ArrayList<>();
-        for (Path file : DataDirectory.entries(directory)) {
+        for (Path file : Files.isSymbolicLink(directory) ? List.<Path>of() : DataDirectory.entries(directory)) {
             if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(file)) {
                 logs.add(new LogFile(file, Files.size(file), Files.getLastModifiedTime(file).toMillis()));
             }
@@ -79,8 +75,9 @@ final class LogTrim {
         logs.sort(Comparator.comparingLong(LogFile::modified).reversed());
         long total = logs.stream().mapToLong(LogFile::size).sum();
         long room = Math.max(LEAST_BYTES, (free + total - arriving) / 2);
-        if (total <= room) {
-            return;
+        boolean fits = arriving <= (free + total) * MOST_FOR_SOURCE;
+        if (total <= room || !fits) {
+            return fits;
         }
         LOG.warn("the logs in {} take {}, those of the source {}, and only {} are free; keeping at most {}", directory,
                 HumanUnits.size(total), HumanUnits.size(arriving), HumanUnits.size(free), HumanUnits.size(room));
@@ -95,6 +92,7 @@ final class LogTrim {
                 Files.delete(log.path());
             }
         }
+        return true;
     }
 
     /** Works in place, so it needs no free space. The end is less than half, so it survives an interruption. */

@@ -75,7 +75,7 @@ public record OwnFiles(DataDirectory live, ConfigurationFiles files) {
     /**
      * Shortens the logs, if their space is needed for the copy from this source.
      *
-     * @return false if they are behind a link, and the source's logs would fill the data volume in a rewind
+     * @return false if the source's logs would fill the data volume in a rewind
      */
     boolean makeRoomForLogsOf(UpstreamServer source) {
         putBack();

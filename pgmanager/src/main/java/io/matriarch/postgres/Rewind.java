@@ -162,7 +162,8 @@ public final class Rewind {
         work.preparing(true);
         try {
             if (!own.makeRoomForLogsOf(upstream)) {
-                throw new OperationFailedException("pg_rewind would fill the data volume with the logs of " + upstream);
+                throw new OperationFailedException("pg_rewind would fill the data volume with the logs of " + upstream
+                        + "; remove old logs there");
             }
             own.saveAll(settings);
             rewind(work, upstream, settings);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.matriarch.config.CtlConfig;
 import io.matriarch.config.HostPort;
+import io.matriarch.contract.FreeAddresses;
 import io.matriarch.harness.Part;
 import io.matriarch.tools.cli.CommandTimeout;
 import io.matriarch.tools.cli.CtlContext;
@@ -136,6 +137,20 @@ class CommandTimeoutTest {
         assertTrue(err.toString().matches("(?s)Waiting for the store.*accepts connections.*--timeout.*"),
                 err::toString);
         assertFalse(err.toString().contains("firewall"), err::toString);
+    }
+
+    /** As on a node that returns alone from a power loss, whose agent knows no member. */
+    @Test
+    @Tag(Part.LONG)
+    void aStoreWithoutAMajorityNamesItsRecovery(@TempDir Path dir) throws IOException {
+        Path file = Files.writeString(dir.resolve("ctl.yml"),
+                "scope: main\nraft: {partner_addrs: ['" + FreeAddresses.address() + "']}\n");
+        Terminal terminal = new Terminal(new PrintWriter(out), new PrintWriter(err),
+                new BufferedReader(Reader.nullReader()), false);
+        String[] words = {"-c", file.toString(), "explain"};
+        assertEquals(3, MatriarchCommand.commandLine(SystemContext.create(terminal, Map.of()), words).execute(words));
+        assertTrue(out.toString().contains("permanently lost, read how to recover the Raft group: matriarch raft"
+                + " force-new-cluster --help"), out::toString);
     }
 
     @Test

@@ -140,7 +140,9 @@ final class SystemContext {
     private static StoreWait waitFor(RaftConfig raft, RemoteStore store, CommandTimeout timeout) {
         return StoreWait.of(peers(raft), "A majority of the Raft voters must run. Check their agents, and"
                 + " 'raft.self_addr' and 'raft.partner_addrs'.\nDo not start a node that 'raft force-new-cluster' has"
-                + " given up", timeout, () -> StoreSigns.ofRaft(store, peers(raft), raft.tls(), Instant.now()));
+                + " given up.\nOnly if a majority is permanently lost, read how to recover the Raft group: matriarch"
+                + " raft force-new-cluster --help", timeout,
+                () -> StoreSigns.ofRaft(store, peers(raft), raft.tls(), Instant.now()));
     }
 
     private static RaftConfig raft(ClientConfig config) {

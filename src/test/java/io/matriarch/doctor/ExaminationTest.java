@@ -319,6 +319,30 @@ class ExaminationTest {
     }
 
     @Test
+    void aServerWhoseCertificateIsGoneWouldNotStart() {
+        Patient patient = new Patient();
+        patient.plant("b", "server.settings.ssl_certificate_exists", "off");
+        assertEquals(List.of(), membersWith(Check.PG_CONFIG_REJECTED, patient));
+        patient.plant("b", "server.settings.ssl_configured", "on");
+        assertEquals(List.of("b"), membersWith(Check.PG_CONFIG_REJECTED, patient));
+        patient.plant("b", "server.settings.ssl_certificate_exists", "on");
+        assertEquals(List.of(), membersWith(Check.PG_CONFIG_REJECTED, patient));
+    }
+
+    @Test
+    void anOnlyMemberThatCannotLeadIsCritical() {
+        Patient patient = new Patient();
+        for (String lost : List.of("a", "c")) {
+            patient.silence(lost);
+            patient.records.remove(new MemberName(lost));
+        }
+        patient.unlock();
+        patient.tag("b", Map.of("nofailover", true));
+        assertEquals(List.of(CRITICAL), patient.examine().stream()
+                .filter(finding -> finding.check() == Check.FAILOVER_NOBODY).map(Finding::severity).toList());
+    }
+
+    @Test
     void aLostSlotIsTheTroubleOfItsReplicaAndIsToldOnce() {
         Patient patient = new Patient();
         patient.plant("a", "server.slots.0.status", "lost");

@@ -69,6 +69,7 @@ final class Patient {
              "backups": {"tool": "pgbackrest", "age": 40000}}
             """;
 
+    private boolean isLocked = true;
     final Map<String, Object> config = new HashMap<>(Map.of("ttl", 30, "loop_wait", 10, "retry_timeout", 10, "synchronous_mode", "off"));
     final Map<MemberName, PeerReport> reports = new TreeMap<>();
     final Map<MemberName, MemberRecord> records = new TreeMap<>();
@@ -217,11 +218,16 @@ final class Patient {
         operations = ClusterDocuments.view(keys, new Revision(7), List.of(key)).operations();
     }
 
+    void unlock() {
+        isLocked = false;
+    }
+
     ClusterFacts facts() {
         TreeMap<MemberName, Member> members = new TreeMap<>();
         records.forEach((name, record) -> members.put(name, new Member(name, new Revision(3), record)));
         ClusterView view = new ClusterView(new Revision(7), Optional.of("42"),
-                Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2))),
+                Optional.of(new LeaderLock(new MemberName("a"), new LeaseId(1), new Revision(2)))
+                        .filter(lock -> isLocked),
                 members, new DynamicConfig(Map.copyOf(config), new Revision(5)), Optional.empty(), history,
                 new ClusterStatus(new Lsn(POSITION), Map.of(), retainedSlots).withConfirmed(confirmed),
                 sync, failsafe, Optional.empty(), BackupSamples.key(backup),

@@ -80,7 +80,8 @@ final class FailoverChecks {
                 .collect(Collectors.joining("; "));
         String what = cluster.leader().map(name -> "If " + name + " is lost now, no member can take over")
                 .orElse("No member holds the leader lock, and no member can take over");
-        boolean meant = cluster.view().members().size() == 1; // who runs one server knows it
+        // who runs one server knows it
+        boolean meant = cluster.view().members().size() == 1 && cluster.leader().isPresent();
         found.add(Check.FAILOVER_NOBODY, meant ? Severity.WARNING : Severity.CRITICAL, what
         + (reasons.isEmpty() ? ": there is no other member." : " (" + reasons + ")."),
                 remedy(cluster, obstacles));

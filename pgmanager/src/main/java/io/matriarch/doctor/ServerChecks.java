@@ -3,6 +3,7 @@ package io.matriarch.doctor;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.config.PostgresVersions;
 import io.matriarch.doctor.ServerFacts.Database;
+import io.matriarch.ha.Prerequisites;
 import io.matriarch.platform.Pod.Chore;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,10 @@ final class ServerChecks {
                     + " in a failover while it does not answer SQL.",
                     Remedy.run("Correct the error that this command prints, as the owner of the data directory",
                             server.settings().get("unstartable")).on(name));
+        } else if (server.isOn(Prerequisites.SSL) && "off".equals(server.settings().get(Prerequisites.CERTIFICATE))) {
+            found.add(Check.PG_CONFIG_REJECTED, Severity.WARNING, name,
+                    "PostgreSQL would not start, because ssl is on and ssl_cert_file does not exist.",
+                    Remedy.of("Give this member its certificate and its key, and reload it").on(name));
         }
     }
 

@@ -215,7 +215,8 @@ final class StaleValues {
                 + " An update fires your triggers, sends every row to logical consumers, and fails on a published"
                 + " table without a replica identity."));
         remarks.add(ALWAYS_AFFECTED + CHANGES.stream().filter(change -> passes(order, change.version()))
-                .map(change -> " In " + change.version() + ": " + change.affected()).collect(Collectors.joining()));
+                .map(change -> " From " + change.version() + " on: " + change.affected())
+                .collect(Collectors.joining()));
         int room = MOST_STATEMENTS;
         for (Map.Entry<String, List<String>> database : statements.entrySet()) {
             List<String> shown = database.getValue().subList(0, Math.min(room, database.getValue().size()));

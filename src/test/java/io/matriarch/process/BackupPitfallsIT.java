@@ -59,6 +59,8 @@ class BackupPitfallsIT {
                 before = BackedUpCluster.run(connection, "ALTER ROLE CURRENT_USER PASSWORD 'an earlier one'", "SELECT pg_current_wal_insert_lsn()");
                 BackedUpCluster.run(connection, "ALTER ROLE CURRENT_USER PASSWORD '" + password + "'", "SELECT pg_sleep(1.1)");
             }
+            // The agent may have logged in between the two passwords, and reports that until its next attempt.
+            backedUp.await("no fault", () -> backedUp.attempt("restore", "--to", before, "--plan").code() == 0);
             String inside = backedUp.now();
             backedUp.sql("DROP DATABASE shop");
 

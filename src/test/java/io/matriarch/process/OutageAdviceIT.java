@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Part.CLUSTERS)
 class OutageAdviceIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration OFF = Duration.ofSeconds(15);
 
     private LocalCluster cluster;

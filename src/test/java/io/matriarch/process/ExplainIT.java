@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -345,9 +346,12 @@ class ExplainIT {
     @Order(16)
     void allNodesLosePower() throws IOException {
         all.forEach(LocalAgent::killNode);
-        operator.follow(operator.explain(all, 3, "It is UNKNOWN", START), START);
+        long dated = System.nanoTime() + Duration.ofSeconds(11).toNanos();
+        String advice = operator.explain(all, 3, "It is UNKNOWN", START);
+        running.await("the nodes are off for longer than a restart takes", () -> System.nanoTime() - dated > 0);
+        operator.follow(advice, START);
         operator.awaitHealthy();
-        operator.explain(all, 0, "no write was acknowledged for at least");
+        operator.explain(all, 0, "no write was acknowledged for about");
         operator.seeConsole("after-power-failure", all, "Cluster demo works");
     }
 

@@ -49,6 +49,7 @@ class HoldStoriesTest {
                 router.ask(story.world());
                 return router.primary(story.world(), FOR_EVER).targets().isEmpty();
             });
+            story.pass(0.02); // others can read the hold before the primary has ended the pass that wrote it
             story.until("the new primary", 20, () -> {
                 router.ask(story.world());
                 List<Routes.Target> targets = router.primary(story.world(), Duration.ZERO).targets();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.matriarch.ha.Rule;
 import io.matriarch.ha.SyncSettings;
 import io.matriarch.harness.Part;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,8 +90,11 @@ class StoriesTest {
         try (Story story = new Story(5)) {
             Host primary = story.primary();
             story.replicas().forEach(story.world()::killAgent);
+            long lost = story.world().now();
             story.until("the suspension", 3, primary.server().orElseThrow().life()::isSuspended);
-            story.until("the end of the primary", 13, () -> !primary.server().orElseThrow().mayWrite());
+            // The limit of 15 s counts from the last renewal, not from the suspension.
+            double passed = (double) (story.world().now() - lost) / Duration.ofSeconds(1).toNanos();
+            story.until("the end of the primary", 16 - passed, () -> !primary.server().orElseThrow().mayWrite());
             story.until("a former primary that can be read", 5, () -> primary.server().orElseThrow().isConnectable());
             story.pass(20);
             assertFalse(story.world().databases().stream().anyMatch(h -> h.server().get().acceptsWrites()));

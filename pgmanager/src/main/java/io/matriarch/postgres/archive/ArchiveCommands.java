@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the user's commands on files of the backlog. Many archive commands fail for a file that the archive already has, so after a
@@ -22,6 +24,7 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
     private static final Pattern OVERWRITE_CHECK = Pattern.compile(
             "(?:^|[;&\\n])\\s*(?:test|\\[) +! +-[fe] +((?:\"[^\"]*\"|'[^']*'|[^\\s\"';&|])+)");
 
+    private static final Logger LOG = LoggerFactory.getLogger(ArchiveCommands.class);
     /** Its errors have higher exit codes. */
     private static final int PGBACKREST_NOT_FOUND = 1;
 
@@ -43,6 +46,7 @@ record ArchiveCommands(ReadyWal shell, ArchiveBacklog backlog, String archiveCom
         // The archive's history file may be that of another timeline, and pgBackRest would overwrite it.
         Presence history = name.endsWith(".history") ? lookUp(name, false) : Presence.ABSENT;
         if (history == Presence.PRESENT) {
+            LOG.info("the archive keeps its {}", name);
             return Optional.empty();
         }
         if (history == Presence.UNKNOWN && fetchesWithPgBackRest()) {

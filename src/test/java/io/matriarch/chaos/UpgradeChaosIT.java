@@ -56,6 +56,8 @@ class UpgradeChaosIT {
                 assertWhole(cluster, FROM);
                 upgrade(cluster, new Cut(early, early == Moment.UPGRADE_STOP ? 100 : 1500));
                 assertWhole(cluster, FROM);
+                // After a silent cut, the Raft leader can reach the returned peer later than PostgreSQL is whole.
+                assertTrue(Await.until(() -> start(cluster, "--plan").startsWith("0 "), PATIENCE), cluster::troubles);
                 upgrade(cluster, new Cut(late, 100));
                 assertTrue(Await.until(() -> command(cluster, "finish", "--force").startsWith("0 "), PATIENCE));
                 assertWhole(cluster, MajorVersions.NEWEST);
@@ -120,9 +122,8 @@ class UpgradeChaosIT {
 
     private static void upgrade(ChaosCluster cluster, Cut cut) throws Exception {
         long began = System.nanoTime();
-        CompletableFuture<String> command = CompletableFuture.supplyAsync(() -> command(cluster, "--force",
-                "--no-backup", "--to=" + MajorVersions.NEWEST, "--drop-slot=" + ChaosPlan.LOGICAL_SLOT,
-                "--bin-dir=" + MajorVersions.binDir(MajorVersions.NEWEST)), new OwnThread("upgrade"));
+        CompletableFuture<String> command =
+                CompletableFuture.supplyAsync(() -> start(cluster, "--force"), new OwnThread("upgrade"));
         Supplier<Optional<Timeline.Event>> reached =
                 () -> cluster.timeline().first(began, event -> event.moment() == cut.moment());
         while (reached.get().isEmpty()) {
@@ -137,6 +138,11 @@ class UpgradeChaosIT {
         Await.pause(LongLease.LENGTH.plusSeconds(5).toMillis());
         victim.heal();
         command.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static String start(ChaosCluster cluster, String option) {
+        return command(cluster, option, "--no-backup", "--to=" + MajorVersions.NEWEST,
+                "--drop-slot=" + ChaosPlan.LOGICAL_SLOT, "--bin-dir=" + MajorVersions.binDir(MajorVersions.NEWEST));
     }
 
     private static String command(ChaosCluster cluster, String... words) {

@@ -25,7 +25,7 @@ class LogTrimTest {
     void nothingIsCutWhileAsMuchStaysFreeAfterTheSourcesLogs() throws IOException {
         log("old", 10);
         log("new", 20);
-        LogTrim.cut(logs, 80 * MIB, 50 * MIB);
+        LogTrim.cut(logs, 80 * MIB, 50 * MIB, LogTrim.Copy.REWIND);
         assertEquals(Map.of("old", 10L, "new", 20L), megabytes());
     }
 
@@ -35,30 +35,37 @@ class LogTrimTest {
         log("older", 5);
         log("old", 30);
         log("new", 14);
-        LogTrim.cut(logs, 24 * MIB, 30 * MIB);
+        LogTrim.cut(logs, 24 * MIB, 30 * MIB, LogTrim.Copy.REWIND);
         assertEquals(Map.of("new", 14L, "old", 5L, "older", 5L), megabytes());
     }
 
     @Test
     void aFullVolumeKeepsTheLastLines() throws IOException {
         log("only", 3);
-        assertTrue(LogTrim.cut(logs, 0, MIB));
+        assertTrue(LogTrim.cut(logs, 0, MIB, LogTrim.Copy.REWIND));
         assertEquals(Map.of("only", 3L), megabytes());
     }
 
     @Test
     void nothingIsCutForLogsThatWouldNotFitAnyway() throws IOException {
         log("only", 30);
-        assertFalse(LogTrim.cut(logs, 10 * MIB, 50 * MIB));
+        assertFalse(LogTrim.cut(logs, 10 * MIB, 50 * MIB, LogTrim.Copy.REWIND));
         assertEquals(Map.of("only", 30L), megabytes());
+    }
+
+    @Test
+    void aCloneCutsTheLogsEvenIfOnlyTheRemovalOfTheDataMakesRoom() throws IOException {
+        log("only", 40);
+        assertTrue(LogTrim.cut(logs, 0, 38 * MIB, LogTrim.Copy.CLONE));
+        assertEquals(Map.of("only", 2L), megabytes());
     }
 
     @Test
     void logsBehindALinkAreNeitherCutNorCountedAsSpace(@TempDir Path data) throws IOException {
         log("only", 30);
         Path link = Files.createSymbolicLink(data.resolve("log"), logs);
-        assertTrue(LogTrim.cut(link, 50 * MIB, 40 * MIB));
-        assertFalse(LogTrim.cut(link, 50 * MIB, 48 * MIB));
+        assertTrue(LogTrim.cut(link, 50 * MIB, 40 * MIB, LogTrim.Copy.REWIND));
+        assertFalse(LogTrim.cut(link, 50 * MIB, 48 * MIB, LogTrim.Copy.REWIND));
         assertEquals(Map.of("only", 30L), megabytes());
     }
 

@@ -38,6 +38,14 @@ final class LogTrim {
     private record LogFile(Path path, long size, long modified) {
     }
 
+    /** What needs the room. */
+    enum Copy {
+        /** It is not begun unless the source's logs fit. */
+        REWIND,
+        /** It follows the removal of the data, which frees more space. */
+        CLONE
+    }
+
     private LogTrim() {
     }
 
@@ -45,10 +53,10 @@ final class LogTrim {
      * Prepares the log directory for the copy. A link to it frees nothing.
      *
      * @param name the value of {@code log_directory}
-     * @return false, with nothing cut, if the source's logs would fill the volume even without the member's own
+     * @return false, with nothing cut, if the source's logs would fill the volume in a rewind even so
      */
-    static boolean makeRoom(Path entry, String name, UpstreamServer source) throws IOException {
-        return cut(entry, Files.getFileStore(entry.getParent()).getUsableSpace(), sizeAt(source, name));
+    static boolean makeRoom(Path entry, String name, UpstreamServer source, Copy copy) throws IOException {
+        return cut(entry, Files.getFileStore(entry.getParent()).getUsableSpace(), sizeAt(source, name), copy);
     }
 
     /** Returns 0 if the size is unknown: a guess is no reason to delete logs. */
@@ -65,7 +73,7 @@ final class LogTrim {
     }
 
     /** The newest files have precedence. */
-    static boolean cut(Path directory, long free, long arriving) throws IOException {
+    static boolean cut(Path directory, long free, long arriving, Copy copy) throws IOException {
         List<LogFile> logs = new ArrayList<>();
         for (Path file : Files.isSymbolicLink(directory) ? List.<Path>of() : DataDirectory.entries(directory)) {
             if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(file)) {
@@ -75,7 +83,7 @@ final class LogTrim {
         logs.sort(Comparator.comparingLong(LogFile::modified).reversed());
         long total = logs.stream().mapToLong(LogFile::size).sum();
         long room = Math.max(LEAST_BYTES, (free + total - arriving) / 2);
-        boolean fits = arriving <= (free + total) * MOST_FOR_SOURCE;
+        boolean fits = copy == Copy.CLONE || arriving <= (free + total) * MOST_FOR_SOURCE;
         if (total <= room || !fits) {
             return fits;
         }

@@ -77,13 +77,13 @@ public record OwnFiles(DataDirectory live, ConfigurationFiles files) {
      *
      * @return false if the source's logs would fill the data volume in a rewind
      */
-    boolean makeRoomForLogsOf(UpstreamServer source) {
+    boolean makeRoomForLogsOf(UpstreamServer source, LogTrim.Copy copy) {
         putBack();
         boolean fits = true;
         try {
             String name = logDirectory(files.inEffect());
             for (Path entry : entriesFor(name)) {
-                fits &= LogTrim.makeRoom(entry, name, source);
+                fits &= LogTrim.makeRoom(entry, name, source, copy);
             }
         } catch (IOException | InvalidPathException e) {
             LOG.warn("cannot shorten the logs in {}: {}", live.path(), e.toString());

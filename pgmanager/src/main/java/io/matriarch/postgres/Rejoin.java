@@ -285,7 +285,7 @@ final class Rejoin {
         OwnFiles own = new OwnFiles(parts.dataDirectory(), parts.files());
         own.saveAll(copying);
         Runnable shortenLogs = () -> {
-            own.makeRoomForLogsOf(source);
+            own.makeRoomForLogsOf(source, LogTrim.Copy.CLONE);
             own.saveAll(copying);
         };
         try {

@@ -161,7 +161,7 @@ public final class Rewind {
         OwnFiles own = new OwnFiles(dataDirectory, files);
         work.preparing(true);
         try {
-            if (!own.makeRoomForLogsOf(upstream)) {
+            if (!own.makeRoomForLogsOf(upstream, LogTrim.Copy.REWIND)) {
                 throw new OperationFailedException("pg_rewind would fill the data volume with the logs of " + upstream
                         + "; remove old logs there");
             }

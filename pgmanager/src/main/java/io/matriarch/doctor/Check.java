@@ -242,7 +242,8 @@ public enum Check {
     POSTMASTER_SILENT,
     /**
      * Critical: A configuration file of PostgreSQL has an error that defeats every reload and start, or the start of a
-     * server that accepts no session. Warning: The error defeats only a start.
+     * server that accepts no session. Warning: The error defeats only a start, or {@code ssl} is on without a
+     * certificate.
      */
     PG_CONFIG_REJECTED,
     /** Warning: A certificate expires within 30 days. Critical: It expires within 7 days. */

@@ -67,6 +67,23 @@ class ElectionTest {
                         .answer(C, replicaAt(5000)), Rule.ACQUIRE, "AcquireLeaderLock"));
     }
 
+    /** The former leader has acknowledged commits alone, so the votes of the replicas prove nothing. */
+    @TestFactory
+    Stream<DynamicTest> anUnreadableKeyDoesNotEraseThatThereWasNoStandby() {
+        return Stream.of(
+                on("no standby", unreadAfter(SYNC, B), Rule.RACE_NOT_HEALTHIEST, ""),
+                on("quorum: no standby", unreadAfter(QUORUM, B), Rule.RACE_NOT_HEALTHIEST, ""),
+                on("a standby", unreadAfter(SYNC, B, C), Rule.ACQUIRE, "AcquireLeaderLock"),
+                on("this member led", unreadAfter(SYNC, A), Rule.ACQUIRE, "AcquireLeaderLock"));
+    }
+
+    private static Situation unreadAfter(SyncSettings settings, MemberName leader, MemberName... standbys) {
+        Situation s = unread(settings).answer(C, replicaAt(5000));
+        SyncState last = new SyncState(Optional.of(leader), 0, Set.of(standbys), new Revision(6));
+        s.memory = s.memory.with(m -> m.sync.known = Optional.of(last));
+        return s;
+    }
+
     @Test
     void whoWaitsBecauseOfAnUnreadableKeySaysSo() {
         assertTrue(unread(QUORUM).decision().notes().stream().anyMatch(note -> note.text().startsWith("The sync key cannot be read")));

@@ -53,6 +53,11 @@ final class Election {
                 && f.view().flatMap(ClusterView::sync).filter(key -> !key.isReadable()).isPresent();
     }
 
+    /** Returns the leader of a key without a standby. It may have acknowledged commits that no other member has. */
+    static Optional<MemberName> loneLeader(Optional<SyncState> key) {
+        return key.filter(known -> known.standbys().isEmpty()).flatMap(SyncState::leader);
+    }
+
     /**
      * Nobody knows who confirmed the last commits: any member may have, so each of them has to vote. A member key without an
      * address is nobody's: a live member mends its own at once.

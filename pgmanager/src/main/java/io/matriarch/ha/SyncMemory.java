@@ -12,7 +12,8 @@ import java.util.Set;
 /**
  * What is remembered for synchronous replication.
  *
- * @param known      the sync key as last seen; empty when it was not there
+ * @param known      the sync key as last seen; empty when it was not there. One without a standby outlasts an
+ *                   unreadable one
  * @param names      {@code synchronous_standby_names} as last seen in effect on a primary
  * @param since      when these names were first seen
  * @param mark       how far the log was once every process of the server had these names; zero before

@@ -268,7 +268,10 @@ final class SyncReplication {
 
     /** Takes in what an observation shows of synchronous replication. */
     static void remember(Facts f, SyncMemory.Draft sync) {
-        f.view().ifPresent(view -> sync.known = view.sync());
+        boolean mustKeepKey = Election.namesNobody(f) && Election.loneLeader(sync.known).isPresent();
+        if (f.view().isPresent() && !mustKeepKey) {
+            sync.known = f.view().get().sync();
+        }
         foreign(f, sync);
         PostgresStatus postgres = f.postgres();
         sync.waits = StalledStandbys.observe(f, sync.waits);

@@ -73,6 +73,8 @@ class ElectionTest {
         return Stream.of(
                 on("no standby", unreadAfter(SYNC, B), Rule.RACE_NOT_HEALTHIEST, ""),
                 on("quorum: no standby", unreadAfter(QUORUM, B), Rule.RACE_NOT_HEALTHIEST, ""),
+                on("a switchover was pending", unreadAfter(SYNC, B).failover(B, A), Rule.RACE_NOT_HEALTHIEST, ""),
+                on("a failover is forced", unreadAfter(SYNC, B).failover(null, A), Rule.ACQUIRE, "AcquireLeaderLock"),
                 on("a standby", unreadAfter(SYNC, B, C), Rule.ACQUIRE, "AcquireLeaderLock"),
                 on("this member led", unreadAfter(SYNC, A), Rule.ACQUIRE, "AcquireLeaderLock"));
     }

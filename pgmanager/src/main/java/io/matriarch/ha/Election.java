@@ -126,6 +126,10 @@ final class Election {
 
     /** Whether a member is one that the sync key lets try at all. */
     static boolean mayTry(Facts f, MemberName name) {
+        Optional<MemberName> lone = loneLeader(f.memory().sync().known());
+        if (namesNobody(f) && lone.isPresent()) {
+            return lone.get().equals(name) || isForced(f, name);
+        }
         Optional<SyncState> key = key(f);
         boolean bySwitchover = f.view().flatMap(ClusterView::failover).flatMap(r -> r.leader()).isPresent();
         boolean replacesRefused = key.flatMap(k -> UnfinishedPromotion.refusedLeader(f, k)).isPresent()

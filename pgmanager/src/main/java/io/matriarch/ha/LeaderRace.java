@@ -362,12 +362,6 @@ final class LeaderRace {
 
     /** The comparison among the members of the sync key. It saves a vain try; the votes after the cut decide. */
     private static boolean isSafest(Facts f, SyncState key, Map<MemberName, PeerReport> answers, List<Note> notes) {
-        Optional<MemberName> lone = Election.loneLeader(f.memory().sync().known());
-        if (Election.namesNobody(f) && lone.isPresent() && !lone.get().equals(f.me())) {
-            notes.add(Note.warning("The sync key cannot be read, and last named no synchronous standby: only "
-                    + lone.get() + " can lead without losing commits"));
-            return false;
-        }
         boolean best = true;
         int votes = Election.isNamed(key, f.me()) ? 0 : -1;
         for (Map.Entry<MemberName, PeerReport> answer : answers.entrySet()) {

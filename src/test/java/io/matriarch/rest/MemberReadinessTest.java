@@ -128,6 +128,18 @@ class MemberReadinessTest implements MemberReadiness.Means {
     }
 
     @Test
+    void aMissingStreamSuspendsReadinessWhichThenNeedsNoOtherMember() {
+        says(first, me, YES);
+        assertEquals(READY, checkTwice());
+        node.receiver = Optional.empty();
+        node.lacksStream = true;
+        assertEquals("it has not streamed for ttl, although the leader answers", check());
+        answers.clear();
+        node.lacksStream = false;
+        assertEquals(READY, check());
+    }
+
+    @Test
     void onlyALastingFailureOfItsOwnEndsReadiness() {
         says(first, me, YES);
         assertEquals(READY, checkTwice());

@@ -38,6 +38,18 @@ class RouteRulesTest {
         assertEquals(Optional.of("a"), lead(primary).leader());
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void aReplicaThatLacksItsStreamGetsNoReadersButStillPassesItsHealthCheck(boolean lacksStream, boolean getsReaders) {
+        Situations.Node replica = Situations.replica();
+        replica.receiver = Optional.empty();
+        replica.lacksStream = lacksStream;
+        assertEquals(getsReaders, RouteRules.report("main", replica.status(), Situations.NOW, Map.of(),
+                InetAddress.getLoopbackAddress(), Optional.empty()).server().replica());
+        assertEquals(ProbeRules.UP,
+                ProbeRules.health("/replica", Query.NONE, Optional.of(replica.status()), Situations.NOW));
+    }
+
     private static RouteReport.Lead lead(Situations.Node node) {
         return RouteRules.report("main", node.status(), Situations.NOW, Map.of(), InetAddress.getLoopbackAddress(),
                 Optional.empty()).lead();

@@ -135,6 +135,7 @@ final class Situations {
         Optional<Tick> promised = Optional.empty();
         Optional<Tick> given = Optional.empty();
         boolean restores;
+        boolean lacksStream;
         Duration lease = Duration.ofMillis(2500);
         Optional<Stalls.Stall> worst = Optional.empty();
 
@@ -146,7 +147,8 @@ final class Situations {
         NodeStatus status() {
             return new NodeStatus(taken, hasView ? Optional.of(cluster.view()) : Optional.empty(), viewSeen,
                     Instant.ofEpochSecond(1_700_000_000), lock(), given, postgres().withRestores(restores), task, settings(), tags,
-                    Optional.empty(), nextTick, new LeaseFit.Fitted(lease, Duration.ofMillis(2500), worst));
+                    Optional.empty(), nextTick, new LeaseFit.Fitted(lease, Duration.ofMillis(2500), worst),
+                    lacksStream);
         }
 
         private PostgresStatus postgres() {

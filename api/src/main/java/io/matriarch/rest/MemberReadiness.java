@@ -86,7 +86,7 @@ public final class MemberReadiness {
                 LOG.warn("this member is no longer ready: {}", failure.get());
                 ran = Optional.empty();
             }
-            return failure;
+            return failure.or(() -> ReadinessRules.withoutStream(status));
         }
         Optional<String> behind = ReadinessRules.behind(status, parts, now);
         if (behind.isPresent()) {

@@ -98,6 +98,12 @@ final class ReadinessRules {
                 : Optional.empty();
     }
 
+    /** Returns why a member that was ready is not for now. It is ready again as soon as that ends. */
+    static Optional<String> withoutStream(Optional<NodeStatus> status) {
+        return status.filter(NodeStatus::lacksStream)
+                .map(known -> "it has not streamed for ttl, although the leader answers");
+    }
+
     private static String named(Set<MemberName> others, Map<MemberName, Word> words, Word wanted) {
         return others.stream().filter(name -> words.get(name) == wanted).map(MemberName::value).sorted()
                 .collect(Collectors.joining(", "));

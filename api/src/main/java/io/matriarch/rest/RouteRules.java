@@ -51,9 +51,10 @@ public final class RouteRules {
         PostgresStatus postgres = status.postgres();
         boolean primary = passes("/primary", query, status, now) && postgres.alive() && postgres.role() == PostgresRole.PRIMARY
                 && SERVING.contains(postgres.state()) && drain.isEmpty();
+        boolean takesReaders = passes("/replica", query, status, now) && !status.lacksStream();
         return RouteReport.of(scope, me.value(), lead(status, now, primary), members, new RouteReport.Server(
                 status.cluster().flatMap(view -> view.member(me)).flatMap(member -> member.record().connUrl()), primary,
-                passes("/replica", query, status, now), query.get("from").filter(text -> from.isPresent() && hba.isPresent()), open, drain));
+                takesReaders, query.get("from").filter(text -> from.isPresent() && hba.isPresent()), open, drain));
     }
 
     /** Adds the proof of the lock to a primary's report, counted from the arrival of the request. */

@@ -28,7 +28,8 @@
  * <li>The holder of the lock (is the primary, or leads a standby cluster): {@link Holder}, {@link PrimaryDuties},
  * {@link Recovery}, {@link StaleData},
  * {@link CrashHandover}, {@link CrashCandidates}, {@link CrashMemory}, {@link CrashedWal}, {@link StandbyLeader}
- * <li>A replica (whom it follows, and what becomes of one that cannot): {@link Following}, {@link Upstreams}, {@link Upstream},
+ * <li>A replica (whom it follows, and what becomes of one that cannot): {@link Following}, {@link StreamGap},
+ * {@link Upstreams}, {@link Upstream},
  * {@link LeftBehind}, {@link CloneAttempts}, {@link AheadOfPrimary}, {@link ArchiveAdvice}, {@link RewindAdvice},
  * {@link ArchiveUse}
  * <li>Synchronous replication (the sync key and {@code synchronous_standby_names}, one safe step at a time):

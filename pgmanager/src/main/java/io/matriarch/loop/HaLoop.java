@@ -13,6 +13,7 @@ import io.matriarch.ha.HaMemory;
 import io.matriarch.ha.Observation;
 import io.matriarch.ha.RewindAdvice;
 import io.matriarch.ha.Rule;
+import io.matriarch.ha.StreamGap;
 import io.matriarch.ha.Tick;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +40,7 @@ public final class HaLoop {
     private static final Duration PUBLISH = Duration.ofSeconds(1);
 
     private final HaPorts ports;
+    private final StreamGap streamGap = new StreamGap();
     private final LeaderLockKeeper keeper;
     private final Function<Observation, Decision> decider;
     private final Observer observer;
@@ -228,7 +230,8 @@ public final class HaLoop {
     private void show(Observation seen, Decision decision, Tick next) {
         ports.board().publish(new NodeStatus(seen.now(), lastView, viewSeen, viewSeenAt, keeper.hold(),
                 keeper.promise().lasting(), seen.postgres(), ports.postgres().task(), seen.settings(), ports.settings().card().tags(seen),
-                Optional.of(decision), next.plus(keeper.delays().patience()), keeper.fit().fitted(seen.settings())));
+                Optional.of(decision), next.plus(keeper.delays().patience()), keeper.fit().fitted(seen.settings()),
+                streamGap.isTooLong(seen)));
     }
 
     private Tick next(Tick now, Observation seen, Decision decision) {

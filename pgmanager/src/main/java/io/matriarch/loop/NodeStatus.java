@@ -1,6 +1,7 @@
 package io.matriarch.loop;
 
 import io.matriarch.cluster.ClusterView;
+import io.matriarch.config.Internal;
 import io.matriarch.ha.Decision;
 import io.matriarch.ha.HaSettings;
 import io.matriarch.ha.LockHold;
@@ -22,10 +23,25 @@ import java.util.Optional;
  * @param tags         effective tags
  * @param nextTick     when the next tick is due at the latest
  * @param lease        how long the leader lock lasts without a renewal while this member holds it
+ * @param lacksStream  this replica has long failed to stream from a leader that answers it
  */
 public record NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick clusterSeen, Instant dcsLastSeen,
                          LockHold lock, Optional<Tick> promised, PostgresStatus postgres, Optional<LongTaskStatus> task, HaSettings settings,
-                         Map<String, Object> tags, Optional<Decision> decision, Tick nextTick, LeaseFit.Fitted lease) {
+                         Map<String, Object> tags, Optional<Decision> decision, Tick nextTick, LeaseFit.Fitted lease,
+                         @Internal boolean lacksStream) {
+
+    @Internal
+    public NodeStatus {
+    }
+
+    /** The status of a member that does not lack its stream. */
+    public NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick clusterSeen, Instant dcsLastSeen, LockHold lock,
+                      Optional<Tick> promised, PostgresStatus postgres, Optional<LongTaskStatus> task,
+                      HaSettings settings, Map<String, Object> tags, Optional<Decision> decision, Tick nextTick,
+                      LeaseFit.Fitted lease) {
+        this(taken, cluster, clusterSeen, dcsLastSeen, lock, promised, postgres, task, settings, tags, decision,
+                nextTick, lease, false);
+    }
 
     /** The status of a member whose lease is that of its settings. */
     public NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick clusterSeen, Instant dcsLastSeen, LockHold lock, Optional<Tick> promised,
@@ -37,12 +53,13 @@ public record NodeStatus(Tick taken, Optional<ClusterView> cluster, Tick cluster
 
     /** The same with the hold of this moment. */
     NodeStatus with(LockHold now) {
-        return new NodeStatus(taken, cluster, clusterSeen, dcsLastSeen, now, promised, postgres, task, settings, tags, decision, nextTick, lease);
+        return new NodeStatus(taken, cluster, clusterSeen, dcsLastSeen, now, promised, postgres, task, settings, tags, decision, nextTick, lease,
+                lacksStream);
     }
 
     NodeStatus withPromise(Optional<Tick> until) {
         return new NodeStatus(taken, cluster, clusterSeen, dcsLastSeen, lock, until, postgres, task, settings, tags,
-                decision, nextTick, lease);
+                decision, nextTick, lease, lacksStream);
     }
 
     /** The view, unless it has aged beyond {@code ttl}. */

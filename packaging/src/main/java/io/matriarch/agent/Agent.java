@@ -51,6 +51,8 @@ import io.matriarch.rest.StartingListener;
 import io.matriarch.rest.console.LiveConsole;
 import io.matriarch.router.Router;
 import io.matriarch.tools.Signals;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +100,7 @@ final class Agent {
     private final BackupKeeper backups;
     private final Optional<EventFile> eventFile;
     private final Path dataDirectory;
+    private final ServerLogEcho logEcho;
     private volatile boolean admitted;
 
     /** What is in the way is found before anything is opened, so that a refused start leaves nothing behind. */
@@ -125,6 +128,8 @@ final class Agent {
         firstRenewal.admit();
         postgres = MemberPostgres.open(config, volumes);
         postgres.server().ifPresent(firstRenewal::attach);
+        logEcho = new ServerLogEcho(() -> postgres.server().map(LocalPostgres::logFiles).orElse(List.of()),
+                new FileOutputStream(FileDescriptor.out));
         LeaderLockKeeper keeper = firstRenewal.keeper();
         config.raft().filter(raft -> raft.selfAddr().isPresent()).map(raft -> new StallFile(raft.dataDir()))
                 .ifPresent(stalls -> keeper.fit().remember(stalls.read(), stalls::write));
@@ -284,6 +289,9 @@ final class Agent {
         agent.systemd.ready();
         agent.systemd.watch(agent::turns);
         AgentPriority.raise();
+        if (ServerLogEcho.isInContainer(environment)) {
+            agent.logEcho.start();
+        }
         agent.admit(config);
         volumes.startRecording();
         agent.firstRenewal.handOver(agent.dcs);
@@ -454,6 +462,7 @@ final class Agent {
         peers.close();
         memberTls.close();
         postgres.close();
+        logEcho.close();
         dcs.close();
         store.close();
     }

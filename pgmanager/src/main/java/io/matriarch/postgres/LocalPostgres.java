@@ -32,6 +32,7 @@ import io.matriarch.postgres.backup.LocalRestoreSite;
 import io.matriarch.postgres.backup.RepositoryClone;
 import io.matriarch.postgres.origin.OriginCopy;
 import io.matriarch.postgres.upgrade.LocalUpgradeSite;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -368,6 +369,12 @@ public final class LocalPostgres implements Postgres {
     /** Returns the port for managed backups. */
     public Backups.Source backups() {
         return backups;
+    }
+
+    /** Returns the files to which the server logs now. */
+    @Internal
+    public List<Path> logFiles() {
+        return core.log.files();
     }
 
     /** Finds out for the doctor. */

@@ -102,13 +102,26 @@ final class ServerLog {
 
     /** Returns the end of the log of {@code logging_collector}; empty if the last server had none. */
     Optional<LogEntries> collected() {
+        return collectorFile().map(log -> entries(log.format(), log.path(), 0));
+    }
+
+    /** Returns this file, and that of {@code logging_collector} if there is one. */
+    List<Path> files() {
+        return collectorFile().map(log -> List.of(file, log.path())).orElse(List.of(file));
+    }
+
+    private record CollectorFile(String format, Path path) {
+    }
+
+    private Optional<CollectorFile> collectorFile() {
         Path list = data.resolve("current_logfiles");
         try {
             if (!Files.exists(list)) {
                 return Optional.empty();
             }
             String[] first = Files.readString(list).lines().findFirst().orElse("").split(" ", 2);
-            return first.length < 2 ? Optional.empty() : Optional.of(entries(first[0], data.resolve(first[1]), 0));
+            return first.length < 2 ? Optional.empty()
+                    : Optional.of(new CollectorFile(first[0], data.resolve(first[1])));
         } catch (IOException | InvalidPathException e) {
             LOG.debug("cannot read {}", list, e);
             return Optional.empty();

@@ -52,6 +52,7 @@ final class AgentChecks {
                         + String.join(", ", agent.founding()) + ".", Remedy.run("matriarch edit-config"));
             }
             agent.certificates().forEach(certificate -> end(cluster.now(), name, certificate, found));
+            agent.staleCertificate().ifPresent(stale -> stale.report(cluster.cluster(), name, found));
         });
         cluster.leader().map(cluster.members()::get).flatMap(MemberFacts::backups).filter(backups -> !BackupStatus.isManaged(cluster.view()))
                 .ifPresent(backups -> backups(backups, isTrial(cluster), found));

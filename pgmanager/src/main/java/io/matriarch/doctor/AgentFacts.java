@@ -1,5 +1,6 @@
 package io.matriarch.doctor;
 
+import io.matriarch.config.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,11 +20,26 @@ import java.util.Optional;
  * @param failedHooks  the callbacks and hooks whose last run failed
  * @param unsuspendable the name of this primary's {@link SuspensionObstacle}; empty if none is known
  * @param ignoredParameters the local parameters that only the dynamic configuration may set
+ * @param staleCertificate  why PostgreSQL has not loaded its changed certificate
  */
 public record AgentFacts(Optional<String> open, List<String> readable, List<String> ignored, boolean unguarded, String trouble,
                          List<String> strangers, String pgpass, List<String> founding, Optional<Long> pausedFor,
                          List<Certificate> certificates, List<FailedHook> failedHooks, String unsuspendable,
-                         List<IgnoredParameter> ignoredParameters) {
+                         List<IgnoredParameter> ignoredParameters,
+                         @Internal Optional<StaleCertificate> staleCertificate) {
+
+    @Internal
+    public AgentFacts {
+    }
+
+    /** Without a stale certificate. */
+    public AgentFacts(Optional<String> open, List<String> readable, List<String> ignored, boolean unguarded,
+                      String trouble, List<String> strangers, String pgpass, List<String> founding,
+                      Optional<Long> pausedFor, List<Certificate> certificates, List<FailedHook> failedHooks,
+                      String unsuspendable, List<IgnoredParameter> ignoredParameters) {
+        this(open, readable, ignored, unguarded, trouble, strangers, pgpass, founding, pausedFor, certificates,
+                failedHooks, unsuspendable, ignoredParameters, Optional.empty());
+    }
 
     /** Without ignored parameters. */
     public AgentFacts(Optional<String> open, List<String> readable, List<String> ignored, boolean unguarded,

@@ -248,6 +248,9 @@ public enum Check {
     PG_CONFIG_REJECTED,
     /** Warning: A certificate expires within 30 days. Critical: It expires within 7 days. */
     CERT_END,
+    /** Warning: PostgreSQL's certificate has changed, and the agent [does not reload it](security.md#renewed-files). */
+    @Internal
+    CERT_NOT_LOADED,
     /** Warning: The installed binaries and the running server differ in version. */
     PG_BINARY_NEWER,
     /**

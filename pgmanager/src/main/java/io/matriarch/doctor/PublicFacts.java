@@ -49,7 +49,7 @@ public final class PublicFacts {
                 agent.unguarded(), agent.trouble(), replaced(agent.strangers(), "servers outside this cluster"), agent.pgpass(),
                 replaced(agent.founding(), "one or more keys"), agent.pausedFor(), agent.certificates(),
                 agent.failedHooks().stream().map(FailedHook::withoutOutput).toList(), agent.unsuspendable(),
-                agent.ignoredParameters());
+                agent.ignoredParameters(), agent.staleCertificate());
     }
 
     private static Link link(Link link) {

@@ -13,6 +13,7 @@ import io.matriarch.config.OwnThread;
 import io.matriarch.config.Internal;
 import io.matriarch.config.PostgresqlConfig;
 import io.matriarch.config.SlotSections;
+import io.matriarch.doctor.StaleCertificate;
 import io.matriarch.ha.ArchiveAdvice;
 import io.matriarch.ha.CallbackAction;
 import io.matriarch.ha.CutVote;
@@ -60,6 +61,7 @@ public final class LocalPostgres implements Postgres {
     private final LocalRestoreSite restores;
     private final LocalUpgradeSite upgrades;
     private final Backups.Source backups;
+    private final CertificateReload certificate;
     private volatile Timeline timeline = Timeline.UNKNOWN;
     private long looks;
 
@@ -99,6 +101,7 @@ public final class LocalPostgres implements Postgres {
                 new ReadyWal(data.path(), core.files, programs), new PredecessorWal(data, core.sql, core::upstream),
                 () -> runner.running().map(Work::operation)), settings);
         facts = new PostgresFactFinder(settings, core.address::ordinary, programs, core.pgpass, parts, archiver::facts);
+        certificate = new CertificateReload(core, () -> runner.running().isPresent());
         cut = new Cut(new Cut.Parts(data, core.files, core.control, core.server, core.sql, programs), settings);
         applied = new AppliedSettings(core, cut, () -> runner.running().isPresent(), LOG);
     }
@@ -168,6 +171,9 @@ public final class LocalPostgres implements Postgres {
             core.server.children(); // examines new sessions, so that a cut need not
         }
         PostgresStatus status = core.monitor.look(timeout, runner.running());
+        if (looks % 16 == 0 && status.connectable()) {
+            certificate.checkInBackground();
+        }
         timeline = status.timeline();
         archive.observed(status);
         core.waitingCommits.observed(status);
@@ -369,6 +375,12 @@ public final class LocalPostgres implements Postgres {
     /** Returns the port for managed backups. */
     public Backups.Source backups() {
         return backups;
+    }
+
+    /** Returns why a renewed certificate is not loaded. May take seconds. */
+    @Internal
+    public Optional<StaleCertificate> staleCertificate() {
+        return certificate.obstacle();
     }
 
     /** Returns the files to which the server logs now. */

@@ -64,7 +64,7 @@
  * <li>Configuration files: {@link ConfigurationFiles}, {@link SettingsFile}, {@link Parameters}, {@link KnownParameters},
  * {@link ServerSettings}, {@link ValueText}, {@link ConfigCache}, {@link SettingsTree}, {@link SettingsWriter},
  * {@link AppliedSettings}, {@link IgnoredParameters},
- *     {@link FileProbe}, {@link OwnConfig}
+ *     {@link FileProbe}, {@link OwnConfig}, {@link CertificateReload}
  * <li>Files: {@link DataDirectory}, {@link DataAccess}, {@link PidFile}, {@link WorkMarks}, {@link StagingDirectory},
  * {@link AsideDirectories}, {@link OldData}, {@link DurableFiles}, {@link OwnFiles}, {@link LogTrim}
  * <li>The ports of the features: {@link Backups}, {@link BackupFiles}, {@link RestoreSite}, {@link UpgradeSite}

@@ -54,7 +54,8 @@ final class AgentLook {
                 server.map(local -> local.facts().failedHooks(journal)).orElse(List.of()),
                 server.flatMap(local -> local.facts().suspensionObstacle()).map(Enum::name).orElse(""),
                 view.filter(read -> read.initialize().isPresent())
-                        .map(read -> IgnoredParameters.of(config, read.config().document())).orElse(List.of()));
+                        .map(read -> IgnoredParameters.of(config, read.config().document())).orElse(List.of()),
+                server.flatMap(LocalPostgres::staleCertificate));
     }
 
     /** Where everybody may send orders; an address of this machine alone is no matter. */

@@ -1,0 +1,40 @@
+package io.matriarch.doctor;
+
+import io.matriarch.cluster.MemberName;
+import io.matriarch.config.ControlCharacters;
+import io.matriarch.config.Internal;
+
+/**
+ * Why the agent does not reload PostgreSQL, although its certificate or key has changed.
+ *
+ * @param cause one of the constants
+ * @param file  the file that is in the way; empty for a pause
+ */
+@Internal
+public record StaleCertificate(String cause, String file) {
+
+    public static final String PAUSED = "paused";
+    public static final String OTHER_FILE = "other_file";
+    public static final String UNUSABLE = "unusable";
+
+    /** Returns a sentence for the log and the finding. */
+    public String meaning() {
+        String name = ControlCharacters.escape(file);
+        return "PostgreSQL's certificate has changed, but the agent does not reload it" + switch (cause) {
+            case PAUSED -> " during a pause.";
+            case OTHER_FILE -> ", because that would also apply the change of " + name + ".";
+            case UNUSABLE -> ", because " + name + " has expired, does not match its key, or either cannot be read.";
+            default -> ".";
+        };
+    }
+
+    void report(String cluster, MemberName member, Findings found) {
+        String first = switch (cause) {
+            case OTHER_FILE -> "Check that change, then";
+            case UNUSABLE -> "Install a valid certificate with its key. If the key is only encrypted";
+            default -> "Resume the cluster, or";
+        };
+        found.add(Check.CERT_NOT_LOADED, Severity.WARNING, member, meaning(),
+                Remedy.run(first, "matriarch reload " + Words.shell(cluster) + " " + Words.shell(member)));
+    }
+}

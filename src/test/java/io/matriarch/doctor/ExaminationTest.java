@@ -79,6 +79,11 @@ class ExaminationTest {
         all.put(Check.QUORUM_EVEN, new Fault(WARNING, "has 4 voters",
                 p -> p.plant("a", "peer.voters", List.of(voter("a", true), voter("b", true),
                 voter("c", true), voter("d", true)))));
+        all.put(Check.QUORUM_NODE, new Fault(WARNING, "a, c run on one Kubernetes node, n1. Its loss would stop all",
+                p -> Map.of("a", "n1", "b", "n2", "c", "n1").forEach((pod, node) -> p.plant(pod, "host.node", node))));
+        all.put(Check.CERT_NOT_LOADED, new Fault(WARNING, "also apply the change of /etc/pg_hba.conf",
+                p -> p.plant("b", "agent.stale_certificate",
+                        Map.of("cause", "other_file", "file", "/etc/pg_hba.conf"))));
         all.put(Check.QUORUM_MARGIN, new Fault(CRITICAL, "2 of 3 voters respond, 2 are needed, and b:1 is unreachable",
                 p -> p.plant("a", "peer.voters.1.answers", false)));
         all.put(Check.PEERS_DIFFER, new Fault(WARNING, "names no other voter of the Raft group (a:1 b:1 c:1)",

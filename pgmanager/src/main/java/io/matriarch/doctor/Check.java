@@ -29,6 +29,9 @@ public enum Check {
     FAILOVER_SITE,
     /** Warning: The number of Raft voters is even. */
     QUORUM_EVEN,
+    /** Warning: The pods of two voters run on one Kubernetes node. */
+    @Internal
+    QUORUM_NODE,
     /** Critical: A voter is down and another failure would lose the quorum, or the store does not respond. */
     QUORUM_MARGIN,
     /**

@@ -19,10 +19,11 @@ import java.util.List;
  * @param slowNetwork     whether {@code worstStall} comes from the network or the store instead of this machine
  * @param starved         whether {@code worstStall} is the lease that the agent needs because it lacks CPU
  * @param leaseSource     what decides on the lease: a value of {@link LeaseSource}
+ * @param node            the Kubernetes node of the member's pod; empty if it is unknown
  */
 public record HostFacts(long memory, long hugePages, List<String> rivals, boolean removesIpc, boolean restarted, long worstStall,
                         long lease, long usualLease, boolean realTimeRefused, boolean kernelLogOpen,
-                        boolean slowNetwork, boolean starved, @Internal String leaseSource) {
+                        boolean slowNetwork, boolean starved, @Internal String leaseSource, @Internal String node) {
 
     @Internal
     public HostFacts {
@@ -34,7 +35,7 @@ public record HostFacts(long memory, long hugePages, List<String> rivals, boolea
                      long worstStall, long lease, long usualLease, boolean realTimeRefused, boolean kernelLogOpen,
                      boolean slowNetwork, boolean starved) {
         this(memory, hugePages, rivals, removesIpc, restarted, worstStall, lease, usualLease, realTimeRefused,
-                kernelLogOpen, slowNetwork, starved, LeaseSource.OLDER_AGENT);
+                kernelLogOpen, slowNetwork, starved, LeaseSource.OLDER_AGENT, "");
     }
 
     /** Describes a machine with enough CPU. */

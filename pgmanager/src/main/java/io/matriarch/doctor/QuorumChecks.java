@@ -4,8 +4,10 @@ import io.matriarch.doctor.PeerFacts.Voter;
 import io.matriarch.platform.Pod.Chore;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -22,6 +24,7 @@ final class QuorumChecks {
         Optional<PeerFacts> leading = bestView(cluster);
         leading.ifPresent(peer -> {
             even(peer, found);
+            sharedNodes(cluster, peer, found);
             if (peer.leads()) {
                 margin(peer, found);
             }
@@ -57,6 +60,26 @@ final class QuorumChecks {
                     Remedy.of("Start a witness on another machine, then: matriarch raft add ADDRESS")
                             .inPod(Chore.CHANGE_MEMBERS, "Use an odd number of members"));
         }
+    }
+
+    private static void sharedNodes(ClusterFacts cluster, PeerFacts group, Findings found) {
+        List<String> voters = group.voters().stream().map(Voter::address).toList();
+        Map<String, Set<String>> byNode = new TreeMap<>();
+        cluster.each(MemberFacts::host, (name, host) -> {
+            boolean votes = cluster.members().get(name).peer().filter(peer -> voters.contains(peer.self())).isPresent();
+            if (votes && !host.node().isEmpty()) {
+                byNode.computeIfAbsent(host.node(), node -> new TreeSet<>()).add(name.value());
+            }
+        });
+        byNode.values().removeIf(names -> names.size() < 2);
+        byNode.forEach((node, names) -> {
+            boolean keepsMajority = 2 * (voters.size() - names.size()) > voters.size();
+            found.add(Check.QUORUM_NODE, Severity.WARNING, "The voters " + String.join(", ", names) + " run on one"
+                    + " Kubernetes node, " + node + ". Its loss would "
+                    + (keepsMajority ? "cost " + names.size() + " votes." : "stop all writes."),
+                    "Provide a free node, and delete one of these pods. If its volume is local, replace that too: see"
+                            + " kubernetes.md. The value antiAffinity: required prevents this");
+        });
     }
 
     /** Known to the Raft leader alone. */

@@ -68,7 +68,7 @@ class LooksTest {
         file("etc/postgresql/15/manual/postgresql.conf", "port = 5433\n");
         file("etc/postgresql/15/third/start.conf", start);
         file("etc/postgresql/15/third/postgresql.conf", "data_directory = '/third'\nport = 5434\n");
-        HostLook look = new HostLook(home);
+        HostLook look = new HostLook(home, Map.of());
         assertEquals(List.of(), look.look(config("listen: 127.0.0.1:8008"), Optional.empty()).rivals(), "the service is not enabled");
 
         file("etc/systemd/system/multi-user.target.wants/postgresql.service", "");
@@ -87,7 +87,7 @@ class LooksTest {
         file("etc/postgresql/15/main/postgresql.conf", "port = '5433'\n");
         file("etc/postgresql/15/remarked/postgresql.conf", "port = '5433'\n");
         file("etc/postgresql/15/remarked/start.conf", "auto # as before\n");
-        assertEquals(List.of("postgresql@15-main", "postgresql@15-remarked"), new HostLook(home)
+        assertEquals(List.of("postgresql@15-main", "postgresql@15-remarked"), new HostLook(home, Map.of())
                 .look(config("listen: 127.0.0.1:8008"), Optional.empty()).rivals().stream().sorted().toList());
     }
 
@@ -106,7 +106,7 @@ class LooksTest {
         file("etc/sysconfig/postgresql", "POSTGRES_DATADIR=\"~postgres/data\"\n");
         file("var/lib/pgsql/data/postgresql.auto.conf", "port = '5433'\n");
         assertEquals(List.of("postgresql-14.service", "postgresql-15.service", "postgresql.service"),
-                new HostLook(home).look(config("listen: 127.0.0.1:8008"), Optional.empty()).rivals());
+                new HostLook(home, Map.of()).look(config("listen: 127.0.0.1:8008"), Optional.empty()).rivals());
     }
 
     @Test
@@ -117,7 +117,7 @@ class LooksTest {
         for (int value : List.of(0, 1)) {
             file("sys/fs/cgroup/cpu/system.slice/matriarch.service/cpu.rt_runtime_us", value + "\n");
             file("proc/sys/kernel/dmesg_restrict", value + "\n");
-            HostFacts facts = new HostLook(home).look(config("listen: 127.0.0.1:8008"), Optional.empty());
+            HostFacts facts = new HostLook(home, Map.of()).look(config("listen: 127.0.0.1:8008"), Optional.empty());
             assertEquals(value == 0, facts.realTimeRefused());
             assertEquals(value == 0, facts.kernelLogOpen());
         }
@@ -128,7 +128,7 @@ class LooksTest {
         file("proc/self/cgroup", "0::/system.slice/matriarch.service\n");
         Files.createDirectories(home.resolve("run/systemd/system"));
         file("etc/needrestart/needrestart.conf", "$nrconf{restart} = 'a';\n");
-        HostLook look = new HostLook(home);
+        HostLook look = new HostLook(home, Map.of());
         assertTrue(look.look(config("listen: 127.0.0.1:8008"), Optional.empty()).restarted());
         file("etc/needrestart/conf.d/matriarch.conf", "$nrconf{override_rc}{qr(^matriarch)} = 0;\n");
         assertFalse(look.look(config("listen: 127.0.0.1:8008"), Optional.empty()).restarted());

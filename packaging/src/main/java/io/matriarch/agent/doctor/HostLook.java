@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,9 +35,11 @@ final class HostLook {
     private final Path root;
     private final SystemFiles files;
     private final SystemdLook systemd;
+    private final String node;
 
     /** @param root of the file system */
-    HostLook(Path root) {
+    HostLook(Path root, Map<String, String> environment) {
+        node = environment.getOrDefault("POD_NODE", "");
         this.root = root;
         files = new SystemFiles(root);
         systemd = new SystemdLook(files);
@@ -51,7 +54,7 @@ final class HostLook {
                 lease.map(LeaseFit.Fitted::lease).map(Duration::toMillis).orElse(0L), lease.map(LeaseFit.Fitted::usual).map(Duration::toMillis)
                 .orElse(0L), service && systemd.refusesRealTime(), service && systemd.exposesKernelLog(),
                 lease.flatMap(LeaseFit.Fitted::worst).filter(stall -> stall.cause().isNetwork()).isPresent(),
-                lease.filter(LeaseFit.Fitted::isStarved).isPresent(), LeaseSource.of(config));
+                lease.filter(LeaseFit.Fitted::isStarved).isPresent(), LeaseSource.of(config), node);
     }
 
     /** Of the machine, or of the container. */

@@ -79,7 +79,7 @@ public final class MemberDoctor implements AutoCloseable {
     private final Looks looks = new Looks();
     private final DiskLook disks;
     private final RoundPace pace = new RoundPace();
-    private final HostLook host = new HostLook(Path.of("/"));
+    private final HostLook host = new HostLook(Path.of("/"), System.getenv());
     private final LibraryLook libraries = new LibraryLook(System::nanoTime);
     private final AgentLook agent;
     private final MeshLook mesh;

@@ -45,11 +45,31 @@ class StreamGapTest {
     }
 
     @Test
-    void itDoesNotCountWhileThePrimaryIsSilentOrDown() {
+    void aBusyServerThatDoesNotTellKeepsItsVerdict() {
+        PostgresStatus busy = Situation.silent(PostgresRole.REPLICA).with(facts -> facts.receiver = Optional.empty());
+        for (int i = 0; i < 10; i++) {
+            replica.postgres(i % 2 == 0 ? busy : Situation.replica());
+            assertFalse(after(20));
+        }
+        replica.postgres(WITHOUT_STREAM);
+        lastsForTtl();
+        replica.postgres(busy);
+        assertTrue(after(1));
+    }
+
+    @Test
+    void itBeginsAgainAfterThePrimaryWasDown() {
+        lastsForTtl();
+        replica.answer(B, Situation.report(PostgresRole.PRIMARY, 0, 1, Map.of()));
+        assertFalse(after(1));
+        replica.answer(B, PRIMARY);
+        lastsForTtl();
+    }
+
+    @Test
+    void itDoesNotCountWhileThePrimaryIsSilent() {
         lastsForTtl();
         replica.answer(B, PRIMARY.to(replica.now, Optional.of(replica.now)));
-        assertFalse(after(1));
-        replica.answer(B, Situation.report(PostgresRole.PRIMARY, 0, 1, Map.of()));
         assertFalse(after(1));
         replica.answer(B, PRIMARY);
         assertTrue(after(1));

@@ -3,6 +3,7 @@ package io.matriarch.ha;
 import io.matriarch.cluster.LeaderLock;
 import io.matriarch.cluster.MemberName;
 import io.matriarch.cluster.PostgresRole;
+import io.matriarch.cluster.PostgresState;
 import io.matriarch.config.Internal;
 import java.util.Optional;
 
@@ -17,36 +18,52 @@ public final class StreamGap {
     private Optional<MemberName> leader = Optional.empty();
     private Optional<Tick> since = Optional.empty();
     private boolean streamed;
+    private boolean hasLasted;
 
     /** Takes in an observation, and returns whether the gap has lasted for {@code ttl}. */
     public boolean isTooLong(Observation seen) {
         Facts f = new Facts(seen, seen.memory());
+        Optional<MemberName> now = f.leader().map(LeaderLock::holder).filter(name -> !name.equals(f.me()))
+                .filter(name -> runsAsLeader(f.seen().peers().get(name)));
+        if (!now.equals(leader)) {
+            end();
+        }
+        leader = now;
+        boolean answers = leader.isPresent() && !Liveness.isUnreachable(f, leader.get());
+        // A busy server answers late, and may well be streaming.
+        boolean isUnknown = f.postgres().state() == PostgresState.RUNNING && !f.postgres().connectable();
+        if (answers && !isUnknown) {
+            measure(f);
+        }
+        return answers && hasLasted;
+    }
+
+    private void measure(Facts f) {
         PostgresStatus postgres = f.postgres();
-        Optional<MemberName> holder = f.leader().map(LeaderLock::holder).filter(name -> !name.equals(f.me()));
         boolean streams = postgres.receiver().filter(receiver -> receiver.status().equals("streaming")).isPresent();
         // A WAL receiver whose WAL is gone calls itself streaming for a moment at each attempt.
         boolean keepsStreaming = streams && streamed;
-        boolean needsNoStream = f.settings().nostream() || postgres.restores();
-        if (keepsStreaming || needsNoStream || !holder.equals(leader)) {
-            since = Optional.empty();
-        }
         streamed = streams;
-        leader = holder;
-        if (keepsStreaming || needsNoStream || holder.isEmpty() || !answersAsLeader(f, holder.get())) {
-            return false;
+        if (keepsStreaming || f.settings().nostream() || postgres.restores()) {
+            end();
+        } else if (!streams) {
+            Tick began = since.orElse(f.now());
+            since = Optional.of(began);
+            // After its start, a delayed replica streams only once it has replayed what it has.
+            hasLasted = !f.now().isBefore(began.plus(f.settings().ttl()).plus(postgres.applyDelay()));
         }
-        Tick began = since.orElse(f.now());
-        since = Optional.of(began);
-        // After its start, a delayed replica streams only once it has replayed what it has.
-        return !f.now().isBefore(began.plus(f.settings().ttl()).plus(postgres.applyDelay()));
     }
 
-    private static boolean answersAsLeader(Facts f, MemberName name) {
-        if (Liveness.isUnreachable(f, name)) {
+    private void end() {
+        since = Optional.empty();
+        hasLasted = false;
+    }
+
+    /** @param last null if the member has never answered */
+    private static boolean runsAsLeader(PeerReport last) {
+        if (last == null || !last.running() || last.isForeignPrimary()) {
             return false;
         }
-        PeerReport report = f.seen().peers().get(name);
-        boolean leads = report.role() == PostgresRole.PRIMARY || report.role() == PostgresRole.STANDBY_LEADER;
-        return leads && report.running() && !report.isForeignPrimary();
+        return last.role() == PostgresRole.PRIMARY || last.role() == PostgresRole.STANDBY_LEADER;
     }
 }

@@ -54,6 +54,17 @@ class CertificateReloadIT extends TwoMembers {
     }
 
     @Test
+    void aKeyThatOthersCanReadIsReportedBecausePostgresWouldRejectIt() throws Exception {
+        install("new", "key");
+        install("new", "crt");
+        Path key = a.config.dataDir().resolve("server.key");
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r-----"));
+        assertEquals(StaleCertificate.UNUSABLE, awaitObstacle().cause());
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        awaitReload();
+    }
+
+    @Test
     void anotherChangedFileLeavesTheReloadToTheOperator() throws Exception {
         Path rules = a.config.dataDir().resolve("pg_hba.conf");
         Files.writeString(rules, "# half done\n", StandardOpenOption.APPEND);

@@ -23,7 +23,8 @@ public record StaleCertificate(String cause, String file) {
         return "PostgreSQL's certificate has changed, but the agent does not reload it" + switch (cause) {
             case PAUSED -> " during a pause.";
             case OTHER_FILE -> ", because that would also apply the change of " + name + ".";
-            case UNUSABLE -> ", because " + name + " has expired, does not match its key, or either cannot be read.";
+            case UNUSABLE -> ", because " + name + " has expired or does not match its key, or the key is"
+                    + " unreadable or open to other users.";
             default -> ".";
         };
     }
@@ -31,7 +32,7 @@ public record StaleCertificate(String cause, String file) {
     void report(String cluster, MemberName member, Findings found) {
         String first = switch (cause) {
             case OTHER_FILE -> "Check that change, then";
-            case UNUSABLE -> "Install a valid certificate with its key. If the key is only encrypted";
+            case UNUSABLE -> "Install a valid certificate with its key, in mode 0600. If the key is only encrypted";
             default -> "Resume the cluster, or";
         };
         found.add(Check.CERT_NOT_LOADED, Severity.WARNING, member, meaning(),

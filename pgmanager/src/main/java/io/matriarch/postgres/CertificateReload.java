@@ -140,9 +140,14 @@ final class CertificateReload {
         return Optional.empty();
     }
 
-    private static boolean isUsable(KeyFiles files) {
+    private static boolean isUsable(KeyFiles files) throws IOException {
         if (!Files.isRegularFile(files.certificate()) || !Files.isRegularFile(files.key())) {
             return false; // a pipe would block
+        }
+        // PostgreSQL lets the group read only a key that belongs to root.
+        int forbidden = Files.getAttribute(files.key(), "unix:uid").equals(0) ? 037 : 077;
+        if (((int) Files.getAttribute(files.key(), "unix:mode") & forbidden) != 0) {
+            return false;
         }
         try (TlsIdentity pair = TlsIdentity.open("postgresql", Optional.of(files), Optional.empty())) {
             return pair.end().filter(Instant.now()::isBefore).isPresent();

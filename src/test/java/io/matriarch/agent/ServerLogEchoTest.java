@@ -68,6 +68,12 @@ class ServerLogEchoTest {
     }
 
     @Test
+    void itRepeatsOnlyTheEndOfAFileThatTheCollectorOpensAgain() throws IOException {
+        files.add(log.resolveSibling("monday.log"));
+        assertEquals(1 << 20, copiedAfter(files.get(1), "a line.\n".repeat(1 << 18)).length());
+    }
+
+    @Test
     void itMasksAPassword() throws IOException {
         String copied = copiedAfter(log, "parameter changed to \"host=a password=hunter2\"\n");
         assertTrue(copied.contains("host=a") && !copied.contains("hunter2"), copied);

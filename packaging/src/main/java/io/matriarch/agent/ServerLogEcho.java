@@ -28,6 +28,8 @@ final class ServerLogEcho implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerLogEcho.class);
     private static final long POLL_MILLIS = 500;
     private static final int CHUNK = 64 * 1024;
+    /** The collector may append to a file that has been copied before. */
+    private static final long MOST_REPEATED = 1 << 20;
 
     private final Supplier<List<Path>> files;
     private final OutputStream output;
@@ -72,7 +74,8 @@ final class ServerLogEcho implements AutoCloseable {
     /** A file that PostgreSQL has left is read a last time. */
     void copyNewLines() {
         List<Path> current = files.get();
-        current.forEach(file -> positions.putIfAbsent(file, 0L));
+        current.forEach(file -> positions.computeIfAbsent(file,
+                opened -> Math.max(0, opened.toFile().length() - MOST_REPEATED)));
         positions.replaceAll(this::follow);
         positions.keySet().retainAll(current);
     }

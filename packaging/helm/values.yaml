@@ -1,5 +1,8 @@
 # The manual's page kubernetes.md explains these values. No value is a secret: they name Secrets.
 
+# With false, nothing is rendered. For use as a subchart.
+enabled: true
+
 # Built from packaging/container/Dockerfile. Both repository and tag are required.
 image:
   repository: ''
@@ -59,7 +62,8 @@ storage:
   # By default, the default StorageClass.
   className: ''
 
-# Of each member: the agent and PostgreSQL together.
+# Of each member: the agent and PostgreSQL together. For production, request at least one CPU: on a busy node, a pod
+# gets little more than its request, and a hand-over can then take minutes.
 resources:
   requests: {cpu: 100m, memory: 512Mi}
 # Of the pods that run during an installation, an upgrade and a test.
@@ -114,10 +118,21 @@ service:
 # 'required' leaves a pod pending rather than put two members on one node.
 antiAffinity: preferred
 topologyKey: kubernetes.io/hostname
+# Adds to antiAffinity. The Jobs get only its nodeAffinity.
+affinity: {}
+# Of the members. Without a labelSelector, a constraint selects them.
+topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []
 priorityClassName: ''
 podAnnotations: {}
+# Of all pods, also those of the Jobs.
+podLabels: {}
+# An existing account. Its token is not mounted.
+serviceAccountName: ''
+# Further containers and volumes of each member's pod, as for an exporter.
+extraContainers: []
+extraVolumes: []
 # The volumes need an fsGroup. Set the three IDs to null where the platform assigns them.
 podSecurityContext:
   runAsUser: 999
@@ -125,8 +140,10 @@ podSecurityContext:
   fsGroup: 999
 # Time for the checkpoint, the hand-over and the shutdown.
 terminationGracePeriodSeconds: 600
+# After this time, the Job of an upgrade begins nothing more, and fails. Keep it a minute below Helm's --timeout.
+upgradeDeadlineSeconds: 240
 # Lets an upgrade replace pods although that costs the majority, as for the repair of a member that is down,
-# and apply settings with which PostgreSQL is expected to fail.
+# and apply settings unchecked, even without a primary.
 allowOutage: false
 clusterDomain: cluster.local
 

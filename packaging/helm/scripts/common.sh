@@ -7,7 +7,8 @@ export PGSSLMODE=verify-full PGSSLROOTCERT=/etc/matriarch/tls/ca.crt PGCONNECT_T
 
 die() { echo "$*" >&2; exit 1; }
 ctl() { matriarch -c /tmp/client.yml "$@"; }
-sql() { psql -XAtq -v ON_ERROR_STOP=1 "$@"; }
+# A commit can wait for a synchronous standby for ever.
+sql() { timeout 60 psql -XAtq -v ON_ERROR_STOP=1 "$@"; }
 get() { curl -s -m 5 --cacert "$PGSSLROOTCERT" "${@:3}" "https://$NAME-$1.$DOMAIN:8008/$2"; } # ordinal, route
 passes() { get "$1" "$2" -f -o /dev/null; }
 is_current() { [[ $(get "$1" patroni) == *"\"$REVISION\""* ]]; }

@@ -18,6 +18,14 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: member
 {{- end }}
 
+{{- /* The labels of a pod. Takes the chart's context and the name of the template with its own labels. */}}
+{{- define "matriarch.podLabels" -}}
+{{ merge (include .own .chart | fromYaml) (.chart.Values.podLabels | default dict) | toJson }}
+{{- end }}
+
+{{- /* Empty if the chart is turned off. With --reuse-values, a release of 0.4.0 has no such value. */}}
+{{- define "matriarch.enabled" }}{{ if ne (toString .Values.enabled) "false" }}yes{{ end }}{{ end }}
+
 {{- /* The names of the Secrets in use, whether named or generated. */}}
 {{- define "matriarch.secrets" -}}
 {{- $name := include "matriarch.name" . -}}

@@ -17,7 +17,7 @@ imagePullSecrets:
   - name: {{ quote . }}
   {{- end }}
 {{- end }}
-{{- range $key, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" }}
+{{- range $key, $value := pick .Values "nodeSelector" "tolerations" "priorityClassName" "serviceAccountName" }}
 {{- if $value }}
 {{ $key }}: {{ toJson $value }}
 {{- end }}
@@ -52,6 +52,26 @@ securityContext:
 {{- end }}
 {{- end }}
 
+{{- /* The user's affinity with the members' own anti-affinity, and their spread. */}}
+{{- define "matriarch.placement" -}}
+{{- $members := dict "matchLabels" (include "matriarch.memberLabels" . | fromYaml) }}
+{{- $term := dict "topologyKey" .Values.topologyKey "labelSelector" $members }}
+{{- if eq .Values.antiAffinity "preferred" }}
+{{- $term = dict "weight" 100 "podAffinityTerm" $term }}
+{{- end }}
+{{- $kind := print .Values.antiAffinity "DuringSchedulingIgnoredDuringExecution" }}
+{{- $affinity := deepCopy (.Values.affinity | default dict) }}
+{{- $apart := $affinity.podAntiAffinity | default dict }}
+{{- $_ := set $apart $kind (append (get $apart $kind | default list) $term) -}}
+affinity: {{ set $affinity "podAntiAffinity" $apart | toJson }}
+{{- with .Values.topologySpreadConstraints }}
+topologySpreadConstraints:
+  {{- range . }}
+  - {{ set (deepCopy .) "labelSelector" (.labelSelector | default $members) | toJson }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
 {{- /* The members' pod. Takes the chart's context and the revision. */}}
 {{- define "matriarch.memberPod" -}}
 {{- $revision := .revision }}
@@ -73,8 +93,9 @@ securityContext:
 {{- end }}
 {{- end -}}
 metadata:
-  labels: {{- include "matriarch.memberLabels" . | nindent 4 }}
+  labels: {{ include "matriarch.podLabels" (dict "chart" . "own" "matriarch.memberLabels") }}
   annotations:
+    kubectl.kubernetes.io/default-container: matriarch
     checksum/config: {{ include "matriarch.sharedFile" . | sha256sum | quote }}
     # A file of conf.d. Tells the hook, which has no access to Kubernetes, that this pod has been replaced.
     matriarch/tags: 'tags: {pod: {{ $revision }}}'
@@ -82,21 +103,14 @@ metadata:
 spec:
   {{- include "matriarch.pod" . | nindent 2 }}
   terminationGracePeriodSeconds: {{ int .Values.terminationGracePeriodSeconds }}
-  affinity:
-    podAntiAffinity:
-      {{- $members := dict "matchLabels" (include "matriarch.memberLabels" . | fromYaml) }}
-      {{- $term := dict "topologyKey" .Values.topologyKey "labelSelector" $members | toJson }}
-      {{- if eq .Values.antiAffinity "required" }}
-      requiredDuringSchedulingIgnoredDuringExecution: [{{ $term }}]
-      {{- else }}
-      preferredDuringSchedulingIgnoredDuringExecution: [{weight: 100, podAffinityTerm: {{ $term }}}]
-      {{- end }}
+  {{- include "matriarch.placement" . | nindent 2 }}
   containers:
     - name: matriarch
       {{- include "matriarch.container" . | nindent 6 }}
       env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+        - {name: POD_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
       ports:
         - {name: raft, containerPort: 2380}
         - {name: primary, containerPort: 5000}
@@ -119,6 +133,9 @@ spec:
         - {name: sockets, mountPath: /run/postgresql}
         - {name: shm, mountPath: /dev/shm}
         {{- include "matriarch.secretMounts" $secrets | nindent 8 }}
+    {{- range .Values.extraContainers }}
+    - {{ toJson . }}
+    {{- end }}
   volumes:
     - {name: member, configMap: {name: {{ $name }}-members, defaultMode: 288}}
     - name: shared
@@ -130,6 +147,9 @@ spec:
     - {name: sockets, emptyDir: {}}
     - {name: shm, emptyDir: {medium: Memory, sizeLimit: {{ .Values.shmSize }}}}
     {{- include "matriarch.secretVolumes" $secrets | nindent 4 }}
+    {{- range .Values.extraVolumes }}
+    - {{ toJson . }}
+    {{- end }}
 {{- end }}
 {{- end }}
 
@@ -138,10 +158,13 @@ spec:
 r{{ include "matriarch.memberPod" (dict "chart" . "revision" "") | sha256sum | trunc 7 }}
 {{- end }}
 
-{{- /* The pod of a hook or the test. Takes the chart's context, the script, its variables and its Secrets. */}}
+{{- /* The pod of a hook or the test. Takes the chart's context, the script, its library, variables and Secrets. */}}
 {{- define "matriarch.scriptPod" -}}
 {{ include "matriarch.pod" .chart }}
 restartPolicy: Never
+{{- with (.chart.Values.affinity).nodeAffinity }}
+affinity: {nodeAffinity: {{ toJson . }}}
+{{- end }}
 containers:
   - name: {{ .script }}
     {{- include "matriarch.container" .chart | nindent 4 }}
@@ -149,8 +172,9 @@ containers:
       - bash
       - -c
       - |
-        {{- .chart.Files.Get "scripts/common.sh" | trim | nindent 8 }}
-        {{- .chart.Files.Get (printf "scripts/%s.sh" .script) | trim | nindent 8 }}
+        {{- range list "common" .library .script | compact }}
+        {{- $.chart.Files.Get (printf "scripts/%s.sh" .) | trim | nindent 8 }}
+        {{- end }}
     env:
       - {name: NAME, value: {{ include "matriarch.name" .chart }}}
       - {name: DOMAIN, value: {{ include "matriarch.domain" .chart }}}

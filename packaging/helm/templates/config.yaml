@@ -1,6 +1,7 @@
+{{- if include "matriarch.enabled" . }}
 {{- $name := include "matriarch.name" . }}
 {{- $domain := include "matriarch.domain" . }}
-{{- $secrets := include "matriarch.secrets" . | fromYaml -}}
+{{- $secrets := include "matriarch.secrets" . | fromYaml }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -43,3 +44,4 @@ data:
     restapi: {connect_address: '{{ $host }}:8008'}
     postgresql: {connect_address: '{{ $host }}:5432'}
   {{- end }}
+{{- end }}

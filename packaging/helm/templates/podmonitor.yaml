@@ -1,4 +1,4 @@
-{{- if .Values.podMonitor.enabled -}}
+{{- if and (include "matriarch.enabled" .) .Values.podMonitor.enabled -}}
 {{- $name := include "matriarch.name" . -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

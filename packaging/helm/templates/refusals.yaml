@@ -1,4 +1,5 @@
 {{- /* Renders nothing. Refuses the values and changes that the schema cannot judge. */}}
+{{- if include "matriarch.enabled" . }}
 {{- $name := include "matriarch.name" . }}
 {{- $namespace := .Release.Namespace }}
 {{- $members := int .Values.members }}
@@ -104,6 +105,7 @@
 {{- if ge (int .) $members }}
 {{- fail (print "members: the volume data-" $name "-" . " is of a further member. Install with as many members as "
   "before. If that member was removed, delete its PersistentVolumeClaim.") }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

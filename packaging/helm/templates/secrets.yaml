@@ -1,6 +1,9 @@
 {{- /*
 A Secret is rendered only while it is missing, and as a hook, which Helm does not manage afterwards. So no upgrade,
 rollback or uninstallation changes it. The policy hook-failed replaces the default, which would delete an existing one.
+
+"helm template" cannot see that a Secret exists, and renders another. The type of a Secret cannot change, so a random
+type makes Kubernetes refuse that. "immutable" would too, but a kubelet goes on serving such a Secret after its renewal.
 */}}
 {{- define "matriarch.secret" }}
 ---
@@ -15,6 +18,7 @@ metadata:
     helm.sh/hook-delete-policy: hook-failed
     # Argo CD would render another value at each sync, and delete the Secret after a failed one.
     argocd.argoproj.io/hook: Skip
+type: matriarch/generated-{{ randAlphaNum 12 | lower }}
 {{- if .immutable }}
 immutable: true
 {{- end }}
@@ -32,6 +36,7 @@ data:
 {{- end }}
 {{- end }}
 
+{{- if include "matriarch.enabled" . }}
 {{- $name := include "matriarch.name" . }}
 {{- $namespace := .Release.Namespace }}
 
@@ -88,5 +93,6 @@ data:
 {{- $issued := genSignedCert .prefix nil .names (int $.Values.tls.days) $ca }}
 {{- $data := dict "tls.crt" $issued.Cert "tls.key" $issued.Key "ca.crt" $ca.Cert }}
 {{- include "matriarch.secret" (dict "chart" $ "name" (print .prefix "-tls") "data" $data) }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,5 @@
-{{- $name := include "matriarch.name" . -}}
+{{- if include "matriarch.enabled" . }}
+{{- $name := include "matriarch.name" . }}
 # The members' host names, which they need before they are ready.
 apiVersion: v1
 kind: Service
@@ -29,4 +30,5 @@ spec:
   selector: {{- include "matriarch.memberLabels" $ | nindent 4 }}
   ports:
     - {name: postgresql, port: 5432, targetPort: {{ . }}}
+{{- end }}
 {{- end }}

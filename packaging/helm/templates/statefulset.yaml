@@ -1,5 +1,6 @@
+{{- if include "matriarch.enabled" . }}
 {{- $name := include "matriarch.name" . }}
-{{- $revision := include "matriarch.revision" . -}}
+{{- $revision := include "matriarch.revision" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -36,4 +37,5 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "matriarch.memberLabels" . | nindent 6 }}
+{{- end }}
 {{- end }}

@@ -4,6 +4,7 @@
 namespace=main
 name=db-matriarch
 pods=("$name"-{0,1,2})
+image_values=image.repository=localhost/matriarch,image.tag=test,image.pullPolicy=Never
 
 kubectl() { bed kubectl --namespace "$namespace" "$@"; }
 
@@ -31,8 +32,7 @@ delete_namespace() {
 }
 
 install_release() { # further arguments of helm
-    helm install db "$chart" --set image.repository=localhost/matriarch,image.tag=test,image.pullPolicy=Never \
-        --timeout 10m "$@"
+    helm install db "$chart" --set "$image_values" --timeout 10m "$@"
 }
 
 upgrade_release() { # further arguments of helm; returns when the pods are replaced

@@ -1,9 +1,10 @@
 # shellcheck shell=bash disable=SC2154  # "scenario" sets the variables
-# The application: a pod on the node for clients, which knows only the URI in the chart's Secret.
+# The application: a pod on the node for clients, which knows only the chart's Secret and URIs.
 
 # A pod that runs a script of this directory, and meets the profile "restricted".
-start_client() { # the script, which also names the pod
-    kubectl create configmap "$1" --from-file "$here/$1" --dry-run=client --output yaml | kubectl apply --filename -
+start_client() { # the script, which also names the pod, then options with further files
+    kubectl create configmap "$1" --from-file "$here/$1" "${@:2}" --dry-run=client --output yaml \
+        | kubectl apply --filename -
     kubectl create --filename - <<END
 apiVersion: v1
 kind: Pod
@@ -19,10 +20,15 @@ spec:
       image: localhost/matriarch:test
       imagePullPolicy: Never
       command: [bash, /script/$1]
-      env: [{name: URI, valueFrom: {secretKeyRef: {name: $name-app, key: uri}}}]
+      env:
+        - {name: URI, valueFrom: {secretKeyRef: {name: $name-app, key: uri}}}
+        - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: $name-app, key: password}}}
+        - {name: ROUTERS, valueFrom: {configMapKeyRef: {name: $name-routers, key: uri, optional: true}}}
+        - {name: JDBC_ROUTERS, valueFrom: {configMapKeyRef: {name: $name-routers, key: jdbc-uri, optional: true}}}
       volumeMounts: [{name: script, mountPath: /script}]
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
 END
+    field "pod/$1" .metadata.uid >"$work/$1.uid"
     kubectl wait --for condition=Ready --timeout 2m "pod/$1"
 }
 
@@ -34,8 +40,21 @@ application_sql() { # primary or replicas, statement
 
 now() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
 
-# Prints the writer's lines, from the node's disk, because the API server may be down.
-attempts() { cut -d ' ' -f 4- "$work/bed/$client_node/var/log/pods/${namespace}_write-rows_"*/client/0.log; }
+# Prints a client's lines, from the node's disk, because the API server may be down.
+log_of() { # the pod
+    local uid
+    uid=$(<"$work/$1.uid")
+    cut -d ' ' -f 4- "$work/bed/$client_node/var/log/pods/${namespace}_$1_$uid/client/0.log"
+}
+
+attempts() { cat "$work/earlier-attempts" && log_of write-rows; }
+
+# The writer gets the present password. The old one has stopped working, so it adds no row meanwhile.
+restart_writer() {
+    log_of write-rows >>"$work/earlier-attempts"
+    kubectl delete pod write-rows >/dev/null
+    must 'the writer starts again' start_client write-rows
+}
 
 acknowledged() { attempts | awk '$3 == "ok" { print $2 }'; }
 

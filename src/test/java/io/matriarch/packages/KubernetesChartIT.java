@@ -12,6 +12,7 @@ import io.matriarch.harness.Part;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,26 @@ class KubernetesChartIT {
             return found;
         }
 
+        /** Returns the value at a path of keys and indexes in the object with this kind and name. */
+        Object at(String kind, String name, Object... path) {
+            assertEquals(0, status, text);
+            for (Object document : new Yaml().loadAll(text)) {
+                if (document != null && kind.equals(in(document, "kind"))
+                        && name.equals(in(document, "metadata", "name"))) {
+                    return in(document, path);
+                }
+            }
+            throw new AssertionError("there is no " + kind + " " + name);
+        }
+
+        private static Object in(Object document, Object... path) {
+            Object found = document;
+            for (Object step : path) {
+                found = step instanceof Integer index ? ((List<?>) found).get(index) : ((Map<?, ?>) found).get(step);
+            }
+            return found;
+        }
+
         /** Returns the value of a hook's variable, as it is written between its quotes. */
         String variable(String name) {
             return Pattern.compile("\\{name: " + name + ", value: \"(.*)\"}").matcher(text).results()
@@ -62,6 +83,8 @@ class KubernetesChartIT {
         "postgresql.parameters.port=1, port", "backup.options.repo1-s3-key-secret=x, repo1-s3-key-secret",
         "backup.s3.bucket=b, backup.s3.endpoint is missing", "cloneFrom.scope=db, cloneFrom.s3.endpoint is missing",
         "leaderLease=0, leaderLease", "leaderLease=ttl, leaderLease", "maxLeaderLease=soon, maxLeaderLease",
+        "podLabels.app\\.kubernetes\\.io/component=member, component", "affinity.node=x, node",
+        "upgradeDeadlineSeconds=0, upgradeDeadlineSeconds",
         "'members=1,synchronousModeStrict=true', could never commit"})
     void refusesAWrongValue(String values, String reason) throws Exception {
         Rendered rendered = render(OWN_SECRETS + "," + values);
@@ -79,6 +102,49 @@ class KubernetesChartIT {
         assertEquals(List.of("8", "\\\"12s\\\""), List.of(chosen.variable("LEASE"), chosen.variable("MAX_LEASE")));
         assertEquals(List.of("null", "null"), List.of(usual.variable("LEASE"), usual.variable("MAX_LEASE")));
         assertEquals(usual.variable("REVISION"), chosen.variable("REVISION"));
+    }
+
+    @Test
+    void aChartThatIsTurnedOffRendersNothing() throws Exception {
+        Rendered rendered = render("enabled=false,networkPolicy.enabled=true,podMonitor.enabled=true");
+        assertEquals(new Rendered(0, ""), new Rendered(rendered.status(), rendered.text().strip()));
+    }
+
+    @Test
+    void theUrisOfTheRoutersFollowTheMembers() throws Exception {
+        String routers = "db-matriarch-0.db-matriarch-members.shop.svc.cluster.local:5000,"
+                + "db-matriarch-1.db-matriarch-members.shop.svc.cluster.local:5000/stock?";
+        assertEquals(Map.of("uri", "postgresql://clerk@" + routers + "sslmode=require&connect_timeout=2", "jdbc-uri",
+                "jdbc:postgresql://" + routers + "user=clerk&sslmode=require&connectTimeout=2&loadBalanceHosts=true"),
+                render(OWN_SECRETS + ",members=2,app.user=clerk,app.database=stock").data("ConfigMap")
+                        .get("db-matriarch-routers"));
+    }
+
+    @Test
+    void theJobsGetTheLabelsButNotThoseOfMembers() throws Exception {
+        Rendered rendered = render(OWN_SECRETS + ",podLabels.team=shop");
+        for (String job : List.of("db-matriarch-prepare", "db-matriarch-apply")) {
+            assertEquals(Map.of("team", "shop", "app.kubernetes.io/name", "matriarch", "app.kubernetes.io/instance",
+                    "db"), rendered.at("Job", job, "spec", "template", "metadata", "labels"));
+        }
+    }
+
+    @Test
+    void theUsersAntiAffinityAddsToThatOfTheMembers() throws Exception {
+        String kind = "requiredDuringSchedulingIgnoredDuringExecution";
+        Rendered rendered = render(OWN_SECRETS + ",antiAffinity=required,affinity.podAntiAffinity." + kind
+                + "[0].topologyKey=rack");
+        List<?> terms = (List<?>) rendered.at("StatefulSet", "db-matriarch", "spec", "template", "spec", "affinity",
+                "podAntiAffinity", kind);
+        assertEquals(List.of("rack", "kubernetes.io/hostname"),
+                terms.stream().map(term -> Rendered.in(term, "topologyKey")).toList());
+    }
+
+    @Test
+    void onlyTheJobOfAnUpgradeEndsWithinHelmsFiveMinutes() throws Exception {
+        Object[] deadline = {"spec", "activeDeadlineSeconds"};
+        assertEquals(86400, render(OWN_SECRETS).at("Job", "db-matriarch-apply", deadline));
+        assertEquals(285, render(OWN_SECRETS, "--is-upgrade").at("Job", "db-matriarch-apply", deadline));
     }
 
     @Test
@@ -125,9 +191,10 @@ class KubernetesChartIT {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     }
 
-    private static Rendered render(String values) throws Exception {
-        List<String> command = List.of("target/kubernetes/bin/helm", "template", "db", "packaging/helm",
-                "--namespace", "shop", "--set", "image.repository=matriarch,image.tag=test", "--set", values);
+    private static Rendered render(String values, String... options) throws Exception {
+        List<String> command = new ArrayList<>(List.of("target/kubernetes/bin/helm", "template", "db", "packaging/helm",
+                "--namespace", "shop", "--set", "image.repository=matriarch,image.tag=test", "--set", values));
+        command.addAll(List.of(options));
         Process helm = new ProcessBuilder(command).redirectErrorStream(true).start();
         String text = new String(helm.getInputStream().readAllBytes(), UTF_8);
         return new Rendered(helm.waitFor(), text);

@@ -36,7 +36,7 @@ class KubernetesIT {
     }
 
     @Test
-    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    @Timeout(value = 90, unit = TimeUnit.MINUTES)
     void aReleaseKeepsEveryAcknowledgedRowThroughFaultsAndProcedures() throws Exception {
         String packages = work.resolve("packages").toString();
         String image = work.resolve("image.tar").toString();

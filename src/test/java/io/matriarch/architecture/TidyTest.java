@@ -43,7 +43,8 @@ class TidyTest {
             Map.entry("doctor", Set.of("site", "backup", "ha", "cluster", "config", "platform")),
             Map.entry("explain", Set.of("lost", "doctor", "ha", "cluster", "config", "platform")),
             Map.entry("lost", Set.of("removal", "cluster", "config")),
-            Map.entry("postgres", Set.of("lost", "removal", "site", "platform", "doctor", "ha", "cluster", "config")),
+            Map.entry("postgres", Set.of("lost", "removal", "site", "platform", "doctor", "ha", "cluster", "config",
+                    "tls")),
             Map.entry("postgres.archive", Set.of("postgres", "ha", "doctor", "config", "cluster")),
             Map.entry("postgres.copy", Set.of("removal", "postgres", "config", "cluster")),
             Map.entry("postgres.backup", Set.of("removal", "postgres.copy", "postgres.archive", "postgres", "lost",
@@ -108,7 +109,7 @@ class TidyTest {
             Map.entry("tools.drill", Set.of("tools.host", "platform", "postgres", "raft", "dcs", "cluster", "config",
                     "tls")),
             Map.entry("agent.doctor", Set.of("site", "platform", "doctor", "loop", "postgres", "ha", "raft", "dcs", "cluster", "config")),
-            Map.entry("agent", Set.of("identity", "lost", "removal", "tls", "agent.doctor", "doctor", "tools",
+            Map.entry("agent", Set.of("identity", "lost", "removal", "tls", "agent.doctor", "doctor", "tools", "platform",
                     "rest.console", "rest", "router", "etcdapi", "loop", "postgres", "ha", "raft", "etcd",
                     "dcs", "store", "cluster", "config")));
 

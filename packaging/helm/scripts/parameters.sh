@@ -24,6 +24,14 @@ extension_complaint() { # NAME=VALUE
         <<<"SELECT FROM set_config(:'name', :'value', true)" 2>&1 | sed -n 's/.*ERROR:  \(22023\|42602\): //p'
 }
 
+# PostgreSQL accepts any log_directory, and fails at its next start if it cannot write there.
+log_complaint() { # stored configuration
+    on_changes "$1" "SELECT 'a pod cannot write to ' || directory || '. Use a relative path, such as log'
+        FROM jsonb_extract_path_text(:'wanted'::jsonb, 'log_directory') directory
+        WHERE directory ~ '^/(?!(tmp|run/postgresql|var/lib/(postgresql/)?matriarch)(/|\$))'
+        AND EXISTS (SELECT FROM changed WHERE name IN ('log_directory', 'logging_collector'))"
+}
+
 # Ends the script if a parameter is bad, and fails if the primary does not answer.
 check_parameters() { # stored configuration
     local major count setting complaint complaints=
@@ -42,5 +50,7 @@ check_parameters() { # stored configuration
         fi
         if [ -n "$complaint" ]; then complaints+=$'\n'"postgresql.parameters.${setting%%=*}: $complaint"; fi
     done </tmp/changed
+    complaint=$(log_complaint "$1") || return
+    if [ -n "$complaint" ]; then complaints+=$'\n'"postgresql.parameters.log_directory: $complaint"; fi
     [ -z "$complaints" ] || die "Nothing was applied. Correct these values, and repeat the upgrade:$complaints"
 }

@@ -4,11 +4,13 @@
 bad_parameters() {
     local before
     before=$(matriarch show-config)
-    check 'an upgrade with three bad parameters and a good one fails' refuses "$name-apply" upgrade_release \
+    check 'an upgrade with four bad parameters and a good one fails' refuses "$name-apply" upgrade_release \
         --set postgresql.parameters.work_mem=4gb,postgresql.parameters.timezone=Europe/Berln \
-        --set postgresql.parameters.max_conections=120,postgresql.parameters.temp_buffers=9MB
+        --set postgresql.parameters.max_conections=120,postgresql.parameters.temp_buffers=9MB \
+        --set postgresql.parameters.log_directory=/var/log/pg
     check 'the Job names the unit' says 'work_mem: invalid value' apply_log
     check 'the time zone' says 'Europe/Berln' apply_log
+    check 'the directory' says 'cannot write to /var/log/pg' apply_log
     check 'and the name' says 'max_conections: unrecognized' apply_log
     check 'nothing was written' prints "$before" matriarch show-config
     must 'a bad parameter gets into the cluster by hand' matriarch edit-config --force --pg max_conections=120

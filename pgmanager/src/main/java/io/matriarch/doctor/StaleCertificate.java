@@ -32,7 +32,8 @@ public record StaleCertificate(String cause, String file) {
     void report(String cluster, MemberName member, Findings found) {
         String first = switch (cause) {
             case OTHER_FILE -> "Check that change, then";
-            case UNUSABLE -> "Install a valid certificate with its key, in mode 0600. If the key is only encrypted";
+            case UNUSABLE -> "Install a valid certificate with its key, in mode 0600, or 0640 if root owns it."
+                    + " If the key is only encrypted";
             default -> "Resume the cluster, or";
         };
         found.add(Check.CERT_NOT_LOADED, Severity.WARNING, member, meaning(),

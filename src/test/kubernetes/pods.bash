@@ -17,9 +17,12 @@ readers() { # prints the addresses of the servers that get twelve new readers
 
 # A filter on the replica's node refuses its connections to the primary's PostgreSQL, and nothing else.
 stream_filter() { # --insert or --delete, the replica, the address of the primary
-    local pid
-    pid=$(bed on "$(node_of "$2")" pgrep --oldest --full 'matriarch.jar agent')
-    bed on "$(node_of "$2")" nsenter --target "$pid" --net \
+    local node pid
+    node=$(node_of "$2")
+    for pid in $(bed on "$node" pgrep --full 'matriarch.jar agent'); do
+        if bed on "$node" grep -qxz "POD_NAME=$2" "/proc/$pid/environ"; then break; fi
+    done
+    bed on "$node" nsenter --target "$pid" --net \
         iptables "$1" OUTPUT --protocol tcp --destination "$3" --dport 5432 --jump REJECT --reject-with tcp-reset
 }
 

@@ -54,10 +54,10 @@ upgrade_during_incident() { # further arguments of helm
 }
 
 absent_pod() {
-    local absent old new connections
+    local absent node old new connections
     begin_event
     absent=$(passing replica | sed -n 1p)
-    connections=$(sql 'show max_connections')
+    node=$(node_of "$absent") connections=$(sql 'show max_connections')
     remove_pod "$absent"
     # The writer is to hold a Secret of this chart, not that of 0.4.0.
     kubectl delete secret "$name-app" >/dev/null
@@ -77,8 +77,9 @@ absent_pod() {
         --set "upgradeDeadlineSeconds=40,postgresql.parameters.max_connections=$((connections + 1))"
     check 'with the reason' says "$absent is not ready. Everything but a restart was applied" apply_log
     check 'its Job has ended' job_has_failed
-    kubectl uncordon "${nodes[@]}" >/dev/null
+    kubectl uncordon "$node" >/dev/null # alone, or the pod might join another member
     must 'the pod returns' soon whole
+    kubectl uncordon "${nodes[@]}" >/dev/null
     check 'nothing restarts the primary later' prints "$connections" sql 'show max_connections'
     must 'the upgrade is repeated' upgrade_release --set "postgresql.parameters.max_connections=$((connections + 1))"
     check 'and restarts it' prints $((connections + 1)) sql 'show max_connections'

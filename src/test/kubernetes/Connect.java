@@ -1,3 +1,5 @@
+package connect;
+
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Properties;

@@ -36,7 +36,7 @@ lose_node() { # whose, pod
 lost_router() {
     javac -d "$work" --release 17 "$here/Connect.java"
     must 'a client of libpq starts' start_client connect-libpq
-    must 'and one of JDBC' start_client connect-jdbc --from-file "$work/Connect.class"
+    must 'and one of JDBC' start_client connect-jdbc --from-file "$work/connect/Connect.class"
     if [ "$(primary)" = "${pods[0]}" ]; then matriarch switchover --force >/dev/null; fi
     begin_event
     lose_node "a replica's" "${pods[0]}"

@@ -89,6 +89,17 @@ class LauncherIT {
         assertTrue(output.contains(System.getProperty("java.version")), output);
     }
 
+    /** Java runs its compiler on a source file, which yields about as much machine code as a young agent has. */
+    @Test
+    @Tag(Part.LONG)
+    void compiledCodeCausesNoFullCollectionInAnAgent() throws Exception {
+        Path source = Files.writeString(temp.resolve("Trial.java"), "void main() { IO.println(\"ran\"); }");
+        String output = String.join("\n", run(Map.of("JAVA_HOME", System.getProperty("java.home"),
+                "MATRIARCH_JAVA_OPTS", "-Xcomp -Xlog:gc " + source), "agent", "x"));
+        assertTrue(output.contains("Using Serial") && output.contains("\nran"), output);
+        assertFalse(output.contains("Pause Full (CodeCache"), output);
+    }
+
     @Test
     void ownOptionsComeLast() throws Exception {
         List<String> arguments = run(Map.of("MATRIARCH_JAVA_OPTS", "-Xmx99m -Da=b"), "agent", "x");

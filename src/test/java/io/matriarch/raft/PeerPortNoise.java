@@ -8,6 +8,7 @@ import io.matriarch.fuzz.Noise;
 import io.matriarch.store.Bytes;
 import io.matriarch.store.Command;
 import io.matriarch.store.CommandCodec;
+import io.matriarch.store.LeaseTerms;
 import io.matriarch.store.Op;
 import io.matriarch.store.RangeRequest;
 import java.nio.charset.StandardCharsets;
@@ -39,12 +40,14 @@ public final class PeerPortNoise implements AutoCloseable {
     private final EventLoopGroup events = new NioEventLoopGroup(1);
     private final ExecutorService replies = Executors.newSingleThreadExecutor();
     private final GrpcLink link;
-    private final Map<Rpc, byte[]> whole;
 
     public PeerPortNoise(HostPort peer, String group) {
         this.group = group;
         this.link = new GrpcLink(peer, events, replies, Optional.empty(),
                 new PeerTimers(PeerOptions.standard(), System::nanoTime, Math::random), PeerTimers.Timer.CONNECTION);
+    }
+
+    private byte[] wholeMessage(Rpc rpc) {
         UUID id = new UUID(1, 2);
         WireOut charter = new WireOut();
         Charter.of(new UUID(3, 4), Map.of(NOWHERE, id)).write(charter);
@@ -53,24 +56,30 @@ public final class PeerPortNoise implements AutoCloseable {
         byte[] read = RemoteReads.encode(RangeRequest.prefix(Bytes.of("n")), Consistency.LINEARIZABLE, 500);
         byte[] command = CommandCodec.encode(new Command.Txn(List.of(), List.of(new Op.RangeOp(
                 RangeRequest.prefix(Bytes.of("n")))), List.of()));
-        this.whole = Map.ofEntries(Map.entry(Rpc.HELLO, new byte[0]), Map.entry(Rpc.STATUS, new byte[0]),
-                Map.entry(Rpc.SNAPSHOT, new byte[0]), Map.entry(Rpc.ACCEPT, charter.done()), Map.entry(Rpc.COMMIT, charter.done()),
-                Map.entry(Rpc.JOIN, new Membership.Applicant(id, NOWHERE, Optional.of(id), true).encode()),
-                Map.entry(Rpc.PROPOSE, new Call(id, 1, BatchCodec.encode(List.of(put, put))).encode()), Map.entry(Rpc.RANGE, read),
-                Map.entry(Rpc.READ, new WireOut().i64(500).flag(true).text("").i64(0).bytes(command).flag(false)
-                        .uuid(id).i64(1).done()),
-                Map.entry(Rpc.WATCH, new WireOut().text("a").text("b").i64(1).i64(1).done()), Map.entry(Rpc.FORM, addresses),
-                Map.entry(Rpc.INVITE, addresses), Map.entry(Rpc.TERM, new WireOut().uuid(id).done()),
-                Map.entry(Rpc.REMOVED, new WireOut().text(id.toString())
-                        .bytes(new GroupStatus(group, GroupStatus.Formation.FORMED, List.of(), "", List.of()).encode()).done()),
-                // a change that is carried out after damage must not be one that this group can make
-                Map.entry(Rpc.CHANGE, new GroupChange.Order(new GroupChange.Add(NOWHERE, true), true).encode()));
+        return switch (rpc) {
+            case HELLO, STATUS, SNAPSHOT -> new byte[0];
+            case ACCEPT, COMMIT -> charter.done();
+            case JOIN -> new Membership.Applicant(id, NOWHERE, Optional.of(id), true).encode();
+            case PROPOSE -> new Call(id, 1, BatchCodec.encode(List.of(put, put))).encode();
+            case RANGE -> read;
+            case READ -> new WireOut().i64(500).flag(true).text("").i64(0).bytes(command).flag(false)
+                    .uuid(id).i64(1).done();
+            case WATCH -> new WireOut().text("a").text("b").i64(1).i64(1).done();
+            case FORM, INVITE -> addresses;
+            case TERM -> new WireOut().uuid(id).done();
+            case SILENCE -> new WireOut().i32(LeaseTerms.tagOf(id)).i64(1).done();
+            case REMOVED -> new WireOut().text(id.toString())
+                    .bytes(new GroupStatus(group, GroupStatus.Formation.FORMED, List.of(), "", List.of()).encode())
+                    .done();
+            // a change that is carried out after damage must not be one that this group can make
+            case CHANGE -> new GroupChange.Order(new GroupChange.Add(NOWHERE, true), true).encode();
+        };
     }
 
     /** One call with a damaged message, often within a right frame. */
     public void strike(Noise noise) {
         Rpc rpc = noise.pick(List.of(Rpc.values()));
-        byte[] message = noise.damaged(whole.get(rpc));
+        byte[] message = noise.damaged(wholeMessage(rpc));
         if (leadsElsewhere(rpc, message)) {
             return;
         }

@@ -11,8 +11,13 @@ import static io.matriarch.ha.Situation.stopped;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.cluster.Lsn;
+import io.matriarch.cluster.Member;
 import io.matriarch.cluster.PostgresRole;
 import io.matriarch.cluster.Revision;
+import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
+import io.matriarch.cluster.TimelineGrants.Grant;
+import io.matriarch.cluster.Versioned;
 import io.matriarch.ha.HaMemory.Purpose;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +27,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What becomes of a server that holds the lock or follows: promotion, crash, switchover, following. */
 class ServerRulesTest {
@@ -85,6 +92,38 @@ class ServerRulesTest {
         assertEquals(Rule.FOLLOWING, cascade.decision().rule());
         cascade.postgres(Situation.replicaFollowing(Optional.of("host-c:5432"), true));
         assertEquals(List.of(new Effect.Begin(new Operation.Follow(Upstreams.of(cascade.members.get(B))))), cascade.decision().effects());
+    }
+
+    /** B took the lock at revision 6. A key shows the timeline 0 while its server starts. */
+    @ParameterizedTest
+    @CsvSource({"0, 4, host-b", "1, 4, host-b", "2, 4, host-b", "3, 4, host-c",
+        "0, 7, host-c", "1, 7, host-b", "2, 7, host-c", "3, 7, host-c"})
+    void nobodyReplicatesFromAPromotedMemberUntilItHasRejoined(int highest, long written, String source) {
+        Situation cascade = afterPromotionOfC().publishing(C, Map.of("highest_timeline", highest))
+                .postgres(Situation.replicaFollowing(Optional.empty(), false));
+        cascade.members.put(C, new Member(C, new Revision(written), cascade.members.get(C).record()));
+        cascade.settings = cascade.settings.with(s -> s.replicatefrom = Optional.of(C));
+        Effect.Begin begin = (Effect.Begin) cascade.decision().effects().getFirst();
+        assertEquals(source, ((Operation.Follow) begin.operation()).upstream().orElseThrow().host());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, host-b", "3, host-c"})
+    void nobodyClonesAPromotedMemberUntilItHasRejoined(int highest, String source) {
+        Situation empty = afterPromotionOfC().member(C, PostgresRole.REPLICA, Map.of("clonefrom", true))
+                .publishing(C, Map.of("highest_timeline", highest))
+                .postgres(Situation.directory(PostgresStatus.DataDirectory.EMPTY));
+        Effect.Begin begin = (Effect.Begin) empty.decision().effects().getLast();
+        assertEquals(source, ((Operation.CloneFrom) begin.operation()).source().host());
+    }
+
+    /** C was granted timeline 2, and the leader B timeline 3. */
+    private static Situation afterPromotionOfC() {
+        TimelineGrants key = TimelineGrants.of(Situation.SYSTEM, new Timeline(1), A)
+                .with(new Grant(new Timeline(2), C, 2)).with(new Grant(new Timeline(3), B, 6));
+        Situation situation = Situation.following();
+        situation.timelines = new Versioned<>(Optional.of(key), new Revision(7));
+        return situation;
     }
 
     @TestFactory

@@ -9,6 +9,7 @@ import io.matriarch.cluster.Sites;
 import io.matriarch.cluster.SyncState;
 import io.matriarch.cluster.Tags;
 import io.matriarch.cluster.Timeline;
+import io.matriarch.cluster.TimelineGrants;
 import io.matriarch.cluster.UpgradeOperation;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +64,29 @@ final class Upstreams {
     static Optional<Member> source(Facts facts, MemberName leader) {
         // one that led before and has not noticed may go on to acknowledge commits, which nobody must confirm any more
         Optional<Member> wished = wished(facts).flatMap(facts::member).filter(member -> of(member).isPresent())
-                .filter(member -> member.name().equals(leader) || !publishesPrimary(member));
+                .filter(member -> member.name().equals(leader) || !mayRunAsPrimary(facts, member));
         return wished.or(() -> facts.member(leader).filter(member -> of(member).isPresent()));
+    }
+
+    /**
+     * A member's key still shows a replica if its agent has stopped during a promotion, which only its grant reveals.
+     * A key with an earlier timeline than the granted one may be such a key, and one with a later timeline is not.
+     * The granted timeline, or none, is also shown by a former primary that starts as a replica. That key differs in
+     * having been written since the present leader took the lock.
+     */
+    private static boolean mayRunAsPrimary(Facts facts, Member member) {
+        if (publishesPrimary(member)) {
+            return true;
+        }
+        Optional<Timeline> granted = facts.view().flatMap(TimelineGrants::in).flatMap(key -> key.lastOf(member.name()));
+        Optional<Timeline> highest = TimelineGrants.highestOf(member);
+        if (granted.isEmpty() || highest.isEmpty()) {
+            return false;
+        }
+        boolean lacksGranted = highest.get().isKnown() && highest.get().compareTo(granted.get()) < 0;
+        boolean hasRejoined = highest.get().compareTo(granted.get()) > 0;
+        boolean isKeyRecent = facts.leader().filter(lock -> member.modified().compareTo(lock.epoch()) > 0).isPresent();
+        return lacksGranted || !(hasRejoined || isKeyRecent);
     }
 
     /**
@@ -81,7 +103,7 @@ final class Upstreams {
         List<Member> replicas = facts.view().stream().flatMap(view -> view.members().values().stream())
                 .filter(member -> !fromLeader && naming.isEmpty() && !member.name().equals(leader) && !member.name().equals(facts.me()))
                 .filter(member -> member.record().state().equals(PostgresState.RUNNING.wire()))
-                .filter(member -> of(member).isPresent()).toList();
+                .filter(member -> of(member).isPresent() && !mayRunAsPrimary(facts, member)).toList();
         Optional<Member> leading = facts.member(leader).filter(member -> of(member).isPresent());
         Predicate<Member> tagged = member -> Tags.clonefrom(member.record().tags());
         Optional<String> site = facts.settings().options().site().filter(own -> facts.memory().backoff().failures() < TRIES_AT_OWN_SITE);

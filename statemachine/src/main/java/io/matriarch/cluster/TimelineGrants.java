@@ -93,6 +93,11 @@ public record TimelineGrants(String systemIdentifier, Timeline highest, Timeline
         return grants.isEmpty() ? Optional.empty() : Optional.of(grants.get(grants.size() - 1));
     }
 
+    /** Returns the timeline of a member's last grant. */
+    public Optional<Timeline> lastOf(MemberName member) {
+        return grants.reversed().stream().filter(grant -> grant.member.equals(member)).findFirst().map(Grant::timeline);
+    }
+
     /** Returns the key with one more grant, which must be above all others. */
     public TimelineGrants with(Grant grant) {
         List<Grant> all = new ArrayList<>(grants.subList(Math.max(0, grants.size() - KEPT + 1), grants.size()));

@@ -54,7 +54,8 @@ public record SitePromotion(MemberName leader, Optional<String> obstacle) {
                 server(view, timeline, position), Map.of(), Optional.empty(), OperatorIntent.NONE, settings,
                 HaMemory.EMPTY.with(memory -> memory.started = true)));
         return switch (decision.rule()) {
-            case PROMOTE, PREPARE_PROMOTION -> Optional.empty();
+            // The wait for the repository comes last, and ends by itself.
+            case PROMOTE, PREPARE_PROMOTION, PROMOTE_AWAITS_REPOSITORY -> Optional.empty();
             case RELEASE_STALE_DATA -> Optional.of("it is on timeline " + timeline + ", but the store has the"
                     + " history of a later one, as after a drill");
             case RESTORE_SUPERSEDED -> Optional.of("its data is from before the last restore");

@@ -170,11 +170,11 @@ final class ChaosCluster implements AutoCloseable {
 
     private void watchSuspensions() {
         while (!closed) {
-            boolean isAnyStarved = nodes.stream().anyMatch(Node::isStarved);
+            // A starved or frozen voter accepts connections, although it may never answer.
+            boolean isAnyDelayed = nodes.stream().anyMatch(node -> node.isStarved() || node.hasFrozenAgent());
             for (Node node : nodes) {
                 // The guard waits for as long as the agent last asked, which is up to ttl after a delay.
-                boolean lacksAgent = node.agent().stream().allMatch(node.suspensions()::isHeld);
-                if (isAnyStarved || lacksAgent) {
+                if (isAnyDelayed || node.agent().isEmpty()) {
                     node.suspensions().allowLongerLimit();
                 }
                 node.suspensions().sample(System.nanoTime());

@@ -117,6 +117,10 @@ final class Node {
         return member.isAlive() ? List.of(member.agent().pid()) : List.of();
     }
 
+    boolean hasFrozenAgent() {
+        return agent().stream().anyMatch(suspensions::isHeld);
+    }
+
     /** Sends the agent a signal after which it exits. */
     synchronized void endAgent(String signal) {
         exitExpected = true;

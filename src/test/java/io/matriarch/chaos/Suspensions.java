@@ -20,7 +20,7 @@ final class Suspensions {
 
     /** The product counts this from the last renewal, which leaves two seconds for a busy machine. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
-    /** The product waits longer while its peers accept connections, as starved ones do, and for a delayed agent. */
+    /** The product waits longer while its peers accept connections, as slow ones do, and for a delayed agent. */
     private static final Duration LONGER_LIMIT = Duration.ofSeconds(60);
     private static final Pattern STATUS = Pattern.compile("(?s)\nState:\\s+(\\S).*\nTracerPid:\\s+(\\d+)");
 

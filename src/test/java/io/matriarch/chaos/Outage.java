@@ -34,6 +34,8 @@ final class Outage {
     private static final Pattern RULE = Pattern.compile(" rule ([A-Z_]+) effects ");
     /** Lets a lease expire that the fault kept from being renewed. */
     private static final long AFTERMATH_MILLIS = 2500;
+    /** Agents probe each other every 10 s, and check each second whether that is due. */
+    private static final long PROBE_ROUND_MILLIS = 12_000;
 
     private final ChaosCluster cluster;
     private final Node primary;
@@ -49,6 +51,14 @@ final class Outage {
         this.lease = asText(primary.rest().get("/patroni").json().path("matriarch").path("leader_lease"));
         cluster.nodes().forEach(node -> logLengths.put(node, logOf(node).length()));
         this.began = System.nanoTime();
+    }
+
+    /**
+     * Waits until the primary has probed the agents that the last scenario restarted. It drops no standby early whose
+     * agent refused the last probe, and it does not show when it has probed.
+     */
+    static void awaitProbeRound() {
+        Await.pause(PROBE_ROUND_MILLIS);
     }
 
     /** Waits for writes, prints the figures, and asserts that the same server still leads. */

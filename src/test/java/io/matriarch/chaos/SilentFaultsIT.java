@@ -218,6 +218,7 @@ class SilentFaultsIT {
     }
 
     private void powerOffStandby(Node standby, String fault, boolean commitsNeedIt) {
+        Outage.awaitProbeRound();
         cluster.placeRaftLeader(List.of(third(standby)));
         Outage outage = new Outage(cluster);
         standby.keepDown();

@@ -137,6 +137,9 @@ class ZonesIT {
     private void lose(boolean ofPrimary, String how, Consumer<List<Node>> fault) {
         for (int i = 0; i < Outage.REPETITIONS; i++) {
             List<Node> lost = site(ofPrimary);
+            if (!ofPrimary) {
+                Outage.awaitProbeRound();
+            }
             Await.pause(Outage.SETTLING_MILLIS);
             Outage outage = new Outage(cluster);
             fault.accept(lost);

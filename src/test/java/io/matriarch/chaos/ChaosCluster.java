@@ -1,5 +1,6 @@
 package io.matriarch.chaos;
 
+import io.matriarch.cluster.Majority;
 import io.matriarch.harness.CheapLogins;
 import io.matriarch.harness.LongLease;
 import io.matriarch.tls.TlsException;
@@ -110,6 +111,7 @@ final class ChaosCluster implements AutoCloseable {
         standbyCluster.forEach(Node::keepDown);
         Clients.background(this::supervise);
         Clients.background(this::watchSuspensions);
+        Clients.background(this::watchFrozenVoters);
         await("its replicas", () -> isTrueOnPrimary("select count(distinct client_addr) = " + (layout.members() - 1)
                 + " from pg_stat_replication where state = 'streaming'"));
         await("the schema", () -> createSchema(plan));
@@ -170,17 +172,36 @@ final class ChaosCluster implements AutoCloseable {
 
     private void watchSuspensions() {
         while (!closed) {
-            // A starved or frozen voter accepts connections, although it may never answer.
-            boolean isAnyDelayed = nodes.stream().anyMatch(node -> node.isStarved() || node.hasFrozenAgent());
+            boolean isAnyStarved = nodes.stream().anyMatch(Node::isStarved);
             for (Node node : nodes) {
                 // The guard waits for as long as the agent last asked, which is up to ttl after a delay.
-                if (isAnyDelayed || node.agent().isEmpty()) {
+                if (isAnyStarved || node.hasFrozenAgent() || node.agent().isEmpty()) {
                     node.suspensions().allowLongerLimit();
                 }
                 node.suspensions().sample(System.nanoTime());
             }
             Await.pause(Suspensions.SAMPLE_MILLIS);
         }
+    }
+
+    /** A frozen voter accepts connections, but never answers. Trying them would delay the samples of suspensions. */
+    private void watchFrozenVoters() {
+        while (!closed) {
+            boolean isAnyFrozen = nodes.stream().anyMatch(Node::hasFrozenAgent);
+            for (Node node : nodes) {
+                if (isAnyFrozen && node.suspensions().isServerSuspended() && connectsToMajority(node)) {
+                    node.suspensions().allowLongerLimit();
+                }
+            }
+            Await.pause(Suspensions.SAMPLE_MILLIS);
+        }
+    }
+
+    /** Counts the nodes as the voters, as they are at one site. */
+    private boolean connectsToMajority(Node from) {
+        long accepting = nodes.stream()
+                .filter(to -> to == from || from.namespace().connectsTo(to.host(), ChaosPlan.RAFT_PORT)).count();
+        return accepting >= Majority.of(nodes.size());
     }
 
     /** Returns by how much the lease exceeds that of the options in this round. */

@@ -1,6 +1,7 @@
 package io.matriarch.chaos;
 
 import io.matriarch.tools.drill.Shell;
+import io.matriarch.tools.host.Subprocess;
 import io.matriarch.users.Await;
 import io.matriarch.users.Processes;
 import java.io.IOException;
@@ -60,6 +61,11 @@ final class Namespace {
     void plugIn() {
         Shell.must(command("ss", "--kill", "--tcp"));
         nft("delete table ip unplugged");
+    }
+
+    /** Returns whether a port accepts a connection from this machine within a second. */
+    boolean connectsTo(String host, int port) {
+        return Subprocess.succeeds(command("timeout", "1", "bash", "-c", ": </dev/tcp/" + host + "/" + port));
     }
 
     List<Long> processes() {

@@ -47,7 +47,7 @@ final class Suspensions {
 
     /** A process must escape in two samples, because suspending takes a moment. A frozen guard promises nothing. */
     synchronized void sample(long now) {
-        String pid = read(dataDir.resolve("postmaster.pid")).lines().findFirst().orElse("0");
+        String pid = postmasterPid();
         Status postmaster = statusOf(pid);
         if (postmaster.state() != 't' || statusOf(postmaster.tracer()).state() == 'T') {
             lastRunning = now;
@@ -76,9 +76,17 @@ final class Suspensions {
         return List.copyOf(found.values());
     }
 
+    boolean isServerSuspended() {
+        return statusOf(postmasterPid()).state() == 't';
+    }
+
     boolean isHeld(long pid) {
         Status status = statusOf(Long.toString(pid));
         return status.state() == 'T' || status.isTraced();
+    }
+
+    private String postmasterPid() {
+        return read(dataDir.resolve("postmaster.pid")).lines().findFirst().orElse("0");
     }
 
     private void report(Kind kind, String how) {

@@ -96,6 +96,9 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
     /** The Patronis whose HA loop has seen the pause. The REST API shows it earlier. */
     private final Set<String> pausedLoops = new TreeSet<>();
     private final Map<String, Set<String>> knownMembers = new HashMap<>();
+    /** The Patronis that were stopped before their Raft, which saves once a second, had saved the pause. */
+    private final Set<String> unsavedPauses = new TreeSet<>();
+    private long pausedAt;
     private long lastCycle;
     /** Seconds of the pause proof that are not simulated, because every kill would repeat them. */
     private long skipped;
@@ -312,6 +315,9 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
             return new Reply(403, "Access is denied");
         }
         changes.add(body);
+        if (!isPaused()) {
+            pausedAt = seconds;
+        }
         if (method.equals("PUT")) {
             config.clear();
         }
@@ -350,6 +356,9 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
         boolean paused = agent == Agent.PATRONI ? pausedLoops.remove(host) : fresh.read().view().isPaused();
         assertTrue(paused, "the stop of " + agent + " took PostgreSQL down on " + host);
         assertTrue(peerReady.values().stream().allMatch(ready -> ready <= seconds), "Raft has lost its majority");
+        if (raft && agent == Agent.PATRONI && seconds <= pausedAt + 1) {
+            unsavedPauses.add(host);
+        }
         if (operatorMasks) {
             masked.add(host);
         }
@@ -362,6 +371,7 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
         assertNull(running.put(host, agent));
         peerReady.put(host, seconds + peerStartSeconds);
         if (agent == Agent.PATRONI) {
+            assertFalse(unsavedPauses.remove(host), host + " starts without the pause, and can promote its standby");
             masked.remove(host);
             knownMembers.remove(host);
             applied.put(host, Map.copyOf(config));

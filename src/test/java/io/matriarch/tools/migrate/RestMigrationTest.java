@@ -197,11 +197,24 @@ class RestMigrationTest {
     }
 
     @Test
-    void aPatroniThatShowsThePauseOfItsLoopIsStoppedWithoutDelay() {
+    void aPatroniThatShowsThePauseOfItsLoopIsStoppedWithinSeconds() {
         world.version = "3.0.2";
         world.stuckUntil = 9;
         world.afterStop = () -> assertTrue(world.seconds < 15);
         world.run();
+    }
+
+    /** Each phase of the HA loop is tried; in one, the loop shows the pause within a second. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void theFormerPrimaryReturnsPausedToPatronisRaft(int phase) {
+        PatroniWorld old = new PatroniWorld(true);
+        old.version = "3.0.2";
+        old.seconds = phase;
+        old.run();
+        old.failOver();
+        old.rollback();
+        assertBack(old);
     }
 
     @Test

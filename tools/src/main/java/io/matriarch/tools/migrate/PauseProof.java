@@ -20,6 +20,11 @@ final class PauseProof {
 
     /** A loop that cannot read its store is live too, so {@code dcs_last_seen} must also advance. */
     private static final int STORE_READS = 3;
+    /**
+     * Patroni's Raft saves its commit index once a second, and a restarted Patroni first acts on the state up to it.
+     * Without the pause in that state, a rollback after a failover would promote the former primary.
+     */
+    private static final Duration UNTIL_SAVED = Duration.ofSeconds(2);
 
     private final Duration window;
     private final Set<Long> reads = new HashSet<>();
@@ -42,11 +47,11 @@ final class PauseProof {
             reads.clear();
             return false;
         }
-        if (status.text(StatusField.PATRONI_VERSION).orElse("").matches("2\\..*|3\\.0\\.[0-2]")) {
-            return true;
-        }
         if (firstShown.isEmpty()) {
             firstShown = OptionalLong.of(nanoTime);
+        }
+        if (status.text(StatusField.PATRONI_VERSION).orElse("").matches("2\\..*|3\\.0\\.[0-2]")) {
+            return nanoTime - firstShown.getAsLong() >= UNTIL_SAVED.toNanos();
         }
         if (!isLive) { // it is live again when its late cycle ends, and only the next one reads the pause
             reads.clear();

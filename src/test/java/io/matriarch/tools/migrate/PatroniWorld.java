@@ -157,6 +157,12 @@ final class PatroniWorld implements MemberDoor, Orders, PatroniHosts {
         primary = "c";
     }
 
+    void pass(int length) {
+        for (int second = 0; second < length; second++) {
+            tick();
+        }
+    }
+
     private void tick() {
         seconds++;
         gap += running.containsKey(primary) ? 0 : 1;

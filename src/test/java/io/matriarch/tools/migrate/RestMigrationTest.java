@@ -217,6 +217,39 @@ class RestMigrationTest {
         assertBack(old);
     }
 
+    private static PatroniWorld joinedAfterTheMigration(boolean raft) {
+        PatroniWorld joined = new PatroniWorld(raft);
+        joined.config.put("synchronous_mode", false);
+        joined.controllers.putAll(Map.of("x", true, "y", true)); // the model's Raft answers only with a majority
+        joined.running.remove("c");
+        joined.masked.add("c");
+        joined.run();
+        joined.running.put("c", Agent.OURS);
+        joined.pass(1);
+        return joined;
+    }
+
+    @Test
+    void aReplicaThatMissedThePauseDoesNotReturnToPatronisRaft() {
+        PatroniWorld joined = joinedAfterTheMigration(true);
+        assertRefused("nothing was changed", joined::rollback);
+        assertTrue(joined.said.stream().anyMatch(line -> line.contains("member c: was not migrated")));
+        assertFalse(joined.fresh().read().view().isPaused());
+
+        joined.running.remove("c");
+        joined.pass(10);
+        joined.rollback();
+        assertEquals(Map.of("a", Agent.PATRONI, "b", Agent.PATRONI), joined.running);
+        assertFalse(joined.isPaused());
+    }
+
+    @Test
+    void aReplicaThatMissedThePauseReturnsToAnyOtherStore() {
+        PatroniWorld joined = joinedAfterTheMigration(false);
+        joined.rollback();
+        assertEquals(Collections.nCopies(3, Agent.PATRONI), List.copyOf(joined.running.values()));
+    }
+
     @Test
     void aMonitorDoesNotKeepTheOutdatedSyncKey() {
         world.run();

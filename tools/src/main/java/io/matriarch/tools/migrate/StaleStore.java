@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Announces what a returning Patroni does on the state that its store kept from the migration. Only a running Patroni
- * can write that store, so this cannot be avoided. Pure.
+ * can write that store, so this cannot be avoided. What could promote a replica is refused. Pure.
  *
  * @param now             the new store
  * @param hasRaft         whether the store is Patroni's own Raft
@@ -53,7 +53,20 @@ record StaleStore(Picture now, MemberName leader, boolean hasRaft, boolean repli
         if (hasRaft && replicasSuffice) {
             all.add(Check.notice("Patroni's Raft on " + leader, RAFT_FILES));
         }
+        if (hasRaft && note.finished()) {
+            all.addAll(replicasWithoutThePause(note.progress().former().members()));
+        }
         return all;
+    }
+
+    /** Until its Raft has a majority, a Patroni acts on its own log. That of a crashed primary still has its lock. */
+    private List<Check> replicasWithoutThePause(List<String> migrated) {
+        return now.view().members().keySet().stream()
+                .filter(name -> !name.equals(leader) && !migrated.contains(name.value()))
+                .map(name -> Check.bad("member " + name, "was not migrated, so its Patroni may lack the pause and"
+                        + " promote it beside the primary. Run there: systemctl disable --now matriarch. Repeat the"
+                        + " command when the member is no longer listed, and start its Patroni after the rollback"))
+                .toList();
     }
 
     private String whoAppliesIt() {

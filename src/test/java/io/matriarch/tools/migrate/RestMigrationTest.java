@@ -244,6 +244,17 @@ class RestMigrationTest {
     }
 
     @Test
+    void aNewReplicaIsNotRefusedIfEveryPeerOfPatronisRaftWasMigrated() {
+        PatroniWorld grown = new PatroniWorld(true);
+        grown.run();
+        grown.put("members/d", "{\"state\":\"running\",\"role\":\"replica\"}", 0);
+        for (int peers : List.of(3, 4)) {
+            StaleStore store = new StaleStore(grown.fresh().read(), new MemberName("a"), peers, true, false);
+            assertEquals(peers - 3, store.checks().stream().filter(one -> one.verdict() == Check.Verdict.BAD).count());
+        }
+    }
+
+    @Test
     void aReplicaThatMissedThePauseReturnsToAnyOtherStore() {
         PatroniWorld joined = joinedAfterTheMigration(false);
         joined.rollback();

@@ -109,7 +109,7 @@ final class RestRollback {
         List<MemberName> all = present(now);
         boolean isLockedOut = ownApiUrl.isPresent() && ownApiUrl.equals(now.apiUrl(leader))
                 && RollbackOutlook.admitsOnlyByMembership(way);
-        return new StaleStore(now, leader, raftPeers > 0, replicasSuffice(note.progress(), all, leader), isLockedOut)
+        return new StaleStore(now, leader, raftPeers, replicasSuffice(note.progress(), all, leader), isLockedOut)
                 .checks();
     }
 

@@ -11,11 +11,11 @@ import java.util.Set;
  * can write that store, so this cannot be avoided. What could promote a replica is refused. Pure.
  *
  * @param now             the new store
- * @param hasRaft         whether the store is Patroni's own Raft
+ * @param raftPeers       the size of Patroni's own Raft group, and 0 for any other store
  * @param replicasSuffice whether the store answers before Patroni runs on the leader
  * @param isLockedOut     whether the replicas may refuse this host until Patroni runs on the leader
  */
-record StaleStore(Picture now, MemberName leader, boolean hasRaft, boolean replicasSuffice, boolean isLockedOut) {
+record StaleStore(Picture now, MemberName leader, int raftPeers, boolean replicasSuffice, boolean isLockedOut) {
 
     /** Patroni's Raft forgets its term when all peers stop, so an old log can win an election. */
     static final String RAFT_FILES = "before Patroni starts there, move the files in its raft.data_dir that are named"
@@ -44,17 +44,19 @@ record StaleStore(Picture now, MemberName leader, boolean hasRaft, boolean repli
                     "Patroni's store has the former " + String.join(", ", changed) + ". " + whoAppliesIt()));
         }
         MemberName former = new MemberName(note.progress().former().leader());
-        if (hasRaft && !former.equals(leader) && now.view().member(former).isEmpty()) {
+        if (raftPeers > 0 && !former.equals(leader) && now.view().member(former).isEmpty()) {
             all.add(Check.notice("replication", "a returning replica follows the former primary " + former
                     + " until Patroni runs on a majority of its Raft peers"
                     + (DerivedSync.applies(now.view().config()) ? ", and commits may wait until then" : "")
                     + ". To avoid that, bring " + former + " back first"));
         }
-        if (hasRaft && replicasSuffice) {
+        if (raftPeers > 0 && replicasSuffice) {
             all.add(Check.notice("Patroni's Raft on " + leader, RAFT_FILES));
         }
-        if (hasRaft && note.finished()) {
-            all.addAll(replicasWithoutThePause(note.progress().former().members()));
+        List<String> migrated = note.progress().former().members();
+        boolean hadOtherPeers = raftPeers > migrated.size();
+        if (hadOtherPeers && note.finished()) {
+            all.addAll(replicasWithoutThePause(migrated));
         }
         return all;
     }
@@ -64,8 +66,9 @@ record StaleStore(Picture now, MemberName leader, boolean hasRaft, boolean repli
         return now.view().members().keySet().stream()
                 .filter(name -> !name.equals(leader) && !migrated.contains(name.value()))
                 .map(name -> Check.bad("member " + name, "was not migrated, so its Patroni may lack the pause and"
-                        + " promote it beside the primary. Run there: systemctl disable --now matriarch. Repeat the"
-                        + " command when the member is no longer listed, and start its Patroni after the rollback"))
+                        + " promote it beside the primary. Run there: systemctl disable --now matriarch &&"
+                        + " systemctl start matriarch-waiting. Repeat the command when the member is no longer"
+                        + " listed. Unmask and start its Patroni only after the rollback"))
                 .toList();
     }
 
@@ -82,7 +85,7 @@ record StaleStore(Picture now, MemberName leader, boolean hasRaft, boolean repli
             return "Every member would apply that until Patroni runs on " + leader + ", because of"
                     + " restapi.allowlist_include_members. To avoid it, run the command on a replica's host";
         }
-        return hasRaft ? "The replicas apply that until Patroni runs on all of them"
+        return raftPeers > 0 ? "The replicas apply that until Patroni runs on all of them"
                 : "The first replica applies that for a moment, when its Patroni starts";
     }
 }

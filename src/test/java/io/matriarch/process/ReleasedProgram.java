@@ -1,5 +1,7 @@
 package io.matriarch.process;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.matriarch.tools.drill.AgentLaunch;
@@ -7,6 +9,8 @@ import io.matriarch.tools.drill.AgentSite;
 import io.matriarch.tools.drill.LocalAgent;
 import io.matriarch.tools.drill.ServerAccount;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,9 +64,18 @@ record ReleasedProgram(Path released, Path current, AgentLaunch launch) {
         assertEquals(0, git.waitFor(), () -> revision + " is neither a directory nor a commit of this checkout. In a shallow clone, run git fetch --unshallow. "
                 + commit);
         Path sources = Path.of("target/released", commit).toAbsolutePath();
+        Files.createDirectories(sources);
+        buildOnce(commit, sources);
+        return sources.resolve("packaging/target/matriarch");
+    }
+
+    /** Test classes run in several JVMs at once, and may need the same release. */
+    private static synchronized void buildOnce(String commit, Path sources) throws IOException, InterruptedException {
         Path complete = sources.resolve("complete");
-        if (!Files.exists(complete)) {
-            Files.createDirectories(sources);
+        try (FileChannel lock = FileChannel.open(sources.resolve("lock"), CREATE, WRITE); FileLock _ = lock.lock()) {
+            if (Files.exists(complete)) {
+                return;
+            }
             run(Path.of("").toAbsolutePath(), "git archive " + commit + " | tar -x -C '" + sources + "'");
             run(sources, "sed -i 's,<arg>-Werror</arg>,,' pom.xml"); // later compilers have further warnings
             run(sources, "MAVEN_OPTS=\"-XX:TieredStopAtLevel=1 $MAVEN_OPTS\" mvn -q -B --ignore-transitive-repositories"
@@ -71,7 +84,6 @@ record ReleasedProgram(Path released, Path current, AgentLaunch launch) {
             run(sources, "grep -q cds=off tools/matriarch || rm -r packaging/target/matriarch/cds");
             Files.createFile(complete);
         }
-        return sources.resolve("packaging/target/matriarch");
     }
 
     /**

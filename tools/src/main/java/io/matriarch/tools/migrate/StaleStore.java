@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Announces what a returning Patroni does on the state that its store kept from the migration. Only a running Patroni
- * can write that store, so this cannot be avoided. What could promote a replica is refused. Pure.
+ * can write that store, so this cannot be avoided. Refuses a replica that was not migrated. Pure.
  *
  * @param now             the new store
  * @param raftPeers       the size of Patroni's own Raft group, and 0 for any other store

@@ -49,7 +49,8 @@ class SoftdogIT {
         }
 
         assertEquals(List.of(BOOTED, "up while fed", "up after a clean stop",
-                "up after the guard has killed the server", "freezing the agent", RESET, BOOTED), events(), text());
+                "up after the guard has killed the server", "freezing the agent and the guard", RESET, BOOTED),
+                events(), text());
     }
 
     /** Runs on the host, because it takes minutes in the guest of a busy machine. */

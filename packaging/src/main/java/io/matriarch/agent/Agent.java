@@ -300,6 +300,7 @@ final class Agent {
         agent.firstRenewal.close();
         agent.routing.start(config.router());
         agent.doctor.start();
+        FullCollections.start(agent.firstRenewal.keeper().fit()::isDelayed);
         if (agent.postgres.server().filter(server -> !server.isGuarded()).isPresent()) {
             LOG.warn("PostgreSQL runs without a guard{}: it outlives an agent that is killed or frozen, and keeps accepting writes when another member"
                     + " takes over", config.guard() == GuardMode.OFF ? " (guard: off)" : "");

@@ -71,6 +71,12 @@ public final class LeaseFit {
         return delays.lease(settings, held);
     }
 
+    /** Checks whether this agent's threads or the store's answers have recently been slow. */
+    @Internal
+    public boolean isDelayed() {
+        return !delays.patience().isZero();
+    }
+
     /**
      * The agent took so long to start, which a machine without a processor to spare makes long. Counts until it is
      * warm.

@@ -1,0 +1,59 @@
+package io.matriarch.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** A JVM with the heap of an agent, whose objects die only when they are old. */
+class FullCollectionsTest {
+
+    private static final int MEBIBYTE = 1024 * 1024;
+    private static final int LIVE_OBJECTS = 8_000;
+    private static final int OBJECT_BYTES = 1_000;
+    private static final int ROUNDS = 20;
+
+    @Test
+    void garbageDoesNotFillTheHeap() throws Exception {
+        int peak = peakMebibytes(false);
+        assertTrue(peak < 48, peak + " MiB");
+    }
+
+    /** This also fails if Java starts collecting early by itself, which would make the class needless. */
+    @Test
+    void aDelayedProcessIsNotStopped() throws Exception {
+        int peak = peakMebibytes(true);
+        assertTrue(peak > 100, peak + " MiB");
+    }
+
+    private static int peakMebibytes(boolean isDelayed) throws Exception {
+        Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC", "-Xms26m", "-Xmn6m", "-Xmx256m", "-cp", System.getProperty("java.class.path"),
+                FullCollectionsTest.class.getName(), Boolean.toString(isDelayed))
+                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, java.waitFor(), output);
+        return Integer.parseInt(output.strip());
+    }
+
+    /** Prints the highest use of the old generation, in MiB. */
+    static void main(String[] arguments) throws InterruptedException {
+        FullCollections.start(() -> Boolean.parseBoolean(arguments[0]));
+        MemoryPoolMXBean old = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getName().equals("Tenured Gen")).findFirst().orElseThrow();
+        byte[][] live = new byte[LIVE_OBJECTS][];
+        for (int round = 0; round < ROUNDS; round++) {
+            for (int i = 0; i < live.length; i++) {
+                live[i] = new byte[OBJECT_BYTES];
+            }
+            while (old.isUsageThresholdExceeded()) { // another thread reacts to it
+                Thread.sleep(1);
+            }
+        }
+        System.out.println(old.getPeakUsage().getUsed() / MEBIBYTE);
+    }
+}

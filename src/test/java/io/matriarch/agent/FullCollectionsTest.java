@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** A JVM with the heap of an agent, whose objects die only when they are old. */
@@ -19,21 +20,27 @@ class FullCollectionsTest {
 
     @Test
     void garbageDoesNotFillTheHeap() throws Exception {
-        int peak = peakMebibytes(false);
+        int peak = peakMebibytes(0);
         assertTrue(peak < 48, peak + " MiB");
     }
 
     /** This also fails if Java starts collecting early by itself, which would make the class needless. */
     @Test
     void aDelayedProcessIsNotStopped() throws Exception {
-        int peak = peakMebibytes(true);
+        int peak = peakMebibytes(Integer.MAX_VALUE);
         assertTrue(peak > 100, peak + " MiB");
     }
 
-    private static int peakMebibytes(boolean isDelayed) throws Exception {
+    @Test
+    void anOmittedCollectionFollowsSoonAfterTheDelay() throws Exception {
+        int peak = peakMebibytes(5);
+        assertTrue(peak < 80, peak + " MiB");
+    }
+
+    private static int peakMebibytes(int omissions) throws Exception {
         Process java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", "-Xms26m", "-Xmn6m", "-Xmx256m", "-cp", System.getProperty("java.class.path"),
-                FullCollectionsTest.class.getName(), Boolean.toString(isDelayed))
+                FullCollectionsTest.class.getName(), Integer.toString(omissions))
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, java.waitFor(), output);
@@ -42,7 +49,8 @@ class FullCollectionsTest {
 
     /** Prints the highest use of the old generation, in MiB. */
     static void main(String[] arguments) throws InterruptedException {
-        FullCollections.start(() -> Boolean.parseBoolean(arguments[0]));
+        AtomicInteger omissions = new AtomicInteger(Integer.parseInt(arguments[0]));
+        FullCollections.start(() -> omissions.getAndDecrement() > 0);
         MemoryPoolMXBean old = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getName().equals("Tenured Gen")).findFirst().orElseThrow();
         byte[][] live = new byte[LIVE_OBJECTS][];

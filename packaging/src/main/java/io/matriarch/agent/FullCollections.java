@@ -14,6 +14,8 @@ final class FullCollections {
 
     /** Only the serial collector has a pool of this name. */
     private static final String OLD_GENERATION = "Tenured Gen";
+    /** After so much more growth, an omitted collection is tried again. */
+    private static final long RETRY_BYTES = 2L * 1024 * 1024;
 
     private FullCollections() {
     }
@@ -24,21 +26,29 @@ final class FullCollections {
             if (pool.getName().equals(OLD_GENERATION)) {
                 NotificationEmitter memory = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
                 memory.addNotificationListener((_, _) -> collect(pool, isDelayed), null, null);
-                setThreshold(pool);
+                awaitGrowthByHalf(pool);
             }
         }
     }
 
     private static void collect(MemoryPoolMXBean pool, BooleanSupplier isDelayed) {
-        if (!isDelayed.getAsBoolean()) {
-            System.gc();
+        if (isDelayed.getAsBoolean()) {
+            setThreshold(pool, pool.getUsage().getUsed() + RETRY_BYTES);
+            return;
         }
-        setThreshold(pool);
+        System.gc();
+        awaitGrowthByHalf(pool);
     }
 
-    private static void setThreshold(MemoryPoolMXBean pool) {
+    private static void awaitGrowthByHalf(MemoryPoolMXBean pool) {
         MemoryUsage usage = pool.getUsage();
         long base = Math.max(usage.getInit(), usage.getUsed());
-        pool.setUsageThreshold(Math.min(base + base / 2, usage.getMax()));
+        setThreshold(pool, base + base / 2);
+    }
+
+    /** Java collects before the maximum is reached, so a threshold there would never be crossed. */
+    private static void setThreshold(MemoryPoolMXBean pool, long bytes) {
+        long maximum = pool.getUsage().getMax();
+        pool.setUsageThreshold(Math.min(bytes, maximum - maximum / 8));
     }
 }

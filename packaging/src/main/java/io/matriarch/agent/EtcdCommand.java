@@ -101,6 +101,7 @@ final class EtcdCommand {
             goOnAlone(plan);
         }
         RatisPeer peer = RatisPeer.start(plan.raft(), plan.options());
+        FullCollections.start(peer::isDelayed);
         open.push(peer::close);
         EtcdIds ids = new EtcdIds(plan.founders(), plan.raft().group(), peer.localState());
         EtcdPorts ports = new EtcdPorts(peer.store(), peer.localState(), new PeerGroup(peer, ids, plan.raft().tls().isPresent()), plan.name(), true, rules);

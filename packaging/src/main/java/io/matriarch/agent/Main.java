@@ -31,9 +31,6 @@ public final class Main {
         if (arguments.length > 0 && SERVERS.contains(arguments[0])) {
             ThreadDeaths.watch(() -> Runtime.getRuntime().halt(AgentLog.end(1)));
             ThreadLimit.prepare();
-            if (!arguments[0].equals("agent")) { // an agent does this when it can tell whether it is delayed
-                FullCollections.start(() -> false);
-            }
         }
         if (arguments.length > 0 && arguments[0].equals(EtcdCommand.VERB)) {
             System.exit(EtcdCommand.run(List.of(arguments).subList(1, arguments.length)));

@@ -36,6 +36,7 @@ final class RouterCommand implements Callable<Integer> {
                 return LivingConfig.warned(again, again.warnings());
             }, LoadedRouter::log);
             Routing routing = start(loaded);
+            FullCollections.start(() -> false); // a router measures no delays
             Signals.onHangup(() -> {
                 living.reload();
                 routing.reconfigure(living.current().router());

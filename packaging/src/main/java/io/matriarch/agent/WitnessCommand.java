@@ -57,6 +57,7 @@ final class WitnessCommand implements Callable<Integer> {
             FileModes.requireSecret(Optional.of(loaded.config().raft()), loaded.config().etcdAdapter());
             Optional<Routing> routing = router.router().isPresent() ? Optional.of(RouterCommand.start(router)) : Optional.empty();
             RatisPeer peer = RatisPeer.start(loaded.config().raft(), PeerOptions.standard());
+            FullCollections.start(peer::isDelayed);
             AbsenceLog.begin(peer);
             Optional<EtcdDoor> adapter = EtcdDoor.open(loaded.config().etcdAdapter(), loaded.config().raft(), peer,
                     "witness-" + loaded.config().raft().selfAddr().orElseThrow());

@@ -1,6 +1,7 @@
 package io.matriarch.raft;
 
 import io.matriarch.config.HostPort;
+import io.matriarch.config.Internal;
 import io.matriarch.config.RaftConfig;
 import io.matriarch.dcs.Background;
 import io.matriarch.dcs.LocalState;
@@ -370,6 +371,12 @@ public final class RatisPeer implements AutoCloseable {
         String trouble = lookout.trouble().isEmpty() ? identity.trouble().orElse("") : lookout.trouble();
         return StatusReport.of(config.group(), server, trouble.isEmpty() ? progress
                 : new Progress(progress.formation(), progress.missing(), trouble), expectations.all());
+    }
+
+    /** Checks whether this peer's timers are stretched because its threads or its calls have recently been slow. */
+    @Internal
+    public boolean isDelayed() {
+        return threads.timers().stretch() > 1;
     }
 
     /** Completes when this peer takes part no more; the store still answers, through the others. */

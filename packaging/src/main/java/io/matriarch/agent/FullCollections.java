@@ -25,10 +25,23 @@ final class FullCollections {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             if (pool.getName().equals(OLD_GENERATION)) {
                 NotificationEmitter memory = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
-                memory.addNotificationListener((_, _) -> collect(pool, isDelayed), null, null);
+                memory.addNotificationListener((_, _) -> onThreshold(pool, isDelayed), null, null);
                 awaitGrowthByHalf(pool);
             }
         }
+    }
+
+    /** Java does not report a threshold that was already exceeded when it was set, as by a promotion meanwhile. */
+    private static void onThreshold(MemoryPoolMXBean pool, BooleanSupplier isDelayed) {
+        do {
+            collect(pool, isDelayed);
+        } while (hasMissedThreshold(pool));
+    }
+
+    /** The pool's own check is always true during a notification. */
+    private static boolean hasMissedThreshold(MemoryPoolMXBean pool) {
+        long threshold = pool.getUsageThreshold();
+        return pool.getUsage().getUsed() >= threshold && threshold < highestThreshold(pool);
     }
 
     private static void collect(MemoryPoolMXBean pool, BooleanSupplier isDelayed) {
@@ -46,9 +59,13 @@ final class FullCollections {
         setThreshold(pool, base + base / 2);
     }
 
-    /** Java collects before the maximum is reached, so a threshold there would never be crossed. */
     private static void setThreshold(MemoryPoolMXBean pool, long bytes) {
+        pool.setUsageThreshold(Math.min(bytes, highestThreshold(pool)));
+    }
+
+    /** Java collects before the maximum is reached, so a threshold there would never be crossed. */
+    private static long highestThreshold(MemoryPoolMXBean pool) {
         long maximum = pool.getUsage().getMax();
-        pool.setUsageThreshold(Math.min(bytes, maximum - maximum / 8));
+        return maximum - maximum / 8;
     }
 }

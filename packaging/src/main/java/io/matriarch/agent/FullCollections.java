@@ -31,7 +31,7 @@ final class FullCollections {
         }
     }
 
-    /** Java does not report a threshold that was already exceeded when it was set, as by a promotion meanwhile. */
+    /** Java does not report a threshold that is set during a notification and is already exceeded. */
     private static void onThreshold(MemoryPoolMXBean pool, BooleanSupplier isDelayed) {
         do {
             collect(pool, isDelayed);
@@ -41,30 +41,27 @@ final class FullCollections {
     /** The pool's own check is always true during a notification. */
     private static boolean hasMissedThreshold(MemoryPoolMXBean pool) {
         long threshold = pool.getUsageThreshold();
-        return pool.getUsage().getUsed() >= threshold && threshold < highestThreshold(pool);
+        return pool.getUsage().getUsed() >= threshold && threshold < highestRetry(pool);
     }
 
     private static void collect(MemoryPoolMXBean pool, BooleanSupplier isDelayed) {
         if (isDelayed.getAsBoolean()) {
-            setThreshold(pool, pool.getUsage().getUsed() + RETRY_BYTES);
+            pool.setUsageThreshold(Math.min(pool.getUsage().getUsed() + RETRY_BYTES, highestRetry(pool)));
             return;
         }
         System.gc();
         awaitGrowthByHalf(pool);
     }
 
+    /** If two thirds of the pool are alive, this leaves all further collections to Java. */
     private static void awaitGrowthByHalf(MemoryPoolMXBean pool) {
         MemoryUsage usage = pool.getUsage();
         long base = Math.max(usage.getInit(), usage.getUsed());
-        setThreshold(pool, base + base / 2);
+        pool.setUsageThreshold(Math.min(base + base / 2, usage.getMax()));
     }
 
-    private static void setThreshold(MemoryPoolMXBean pool, long bytes) {
-        pool.setUsageThreshold(Math.min(bytes, highestThreshold(pool)));
-    }
-
-    /** Java collects before the maximum is reached, so a threshold there would never be crossed. */
-    private static long highestThreshold(MemoryPoolMXBean pool) {
+    /** Java collects before the maximum is reached, so a retry there would never happen. */
+    private static long highestRetry(MemoryPoolMXBean pool) {
         long maximum = pool.getUsage().getMax();
         return maximum - maximum / 8;
     }

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -42,9 +43,14 @@ class FullCollectionsTest {
                 "-XX:+UseSerialGC", "-Xms26m", "-Xmn6m", "-Xmx256m", "-cp", System.getProperty("java.class.path"),
                 FullCollectionsTest.class.getName(), Integer.toString(omissions))
                 .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-        String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, java.waitFor(), output);
-        return Integer.parseInt(output.strip());
+        try {
+            assertTrue(java.waitFor(2, TimeUnit.MINUTES), "nothing reacted to an exceeded threshold");
+            String output = new String(java.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertEquals(0, java.exitValue(), output);
+            return Integer.parseInt(output.strip());
+        } finally {
+            java.destroyForcibly();
+        }
     }
 
     /** Prints the highest use of the old generation, in MiB. */

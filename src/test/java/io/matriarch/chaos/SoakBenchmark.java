@@ -8,6 +8,7 @@ import io.matriarch.harness.Needs;
 import io.matriarch.harness.Program;
 import io.matriarch.tools.drill.ServerAccount;
 import io.matriarch.users.Await;
+import io.matriarch.users.Rest;
 import io.matriarch.users.Server;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,6 +34,9 @@ class SoakBenchmark {
     private static final Duration WARM_UP_ROUND = Duration.ofSeconds(30);
     private static final Duration STEP = Duration.ofSeconds(2);
     private static final Duration LONGEST_GAP = Duration.ofSeconds(5);
+    /** Each takes 1 KiB of the history, and at least two entries of the Raft log. */
+    private static final int FILLING_CHANGES = 5_000;
+    private static final long DEFAULT_MAXIMUM_LAG = 1024 * 1024;
     private static final int BUSY_SESSIONS = 8;
     private static final String BUSY_QUERY = "do $$ begin while clock_timestamp() < now() + interval '"
             + STEP.toSeconds() + " s' loop perform md5(random()::text); end loop; end $$";
@@ -53,6 +57,7 @@ class SoakBenchmark {
             try {
                 cluster.start();
                 inspect();
+                fillHistory();
                 warmUp();
                 for (int round = 1; round <= ROUNDS; round++) {
                     play("round " + round, ROUND);
@@ -62,6 +67,18 @@ class SoakBenchmark {
                 cluster.keepEvidence(cluster.options().keep().resolve("soak"));
                 throw e;
             }
+        }
+    }
+
+    /**
+     * Takes the store's history to its limit and the Raft log past its first snapshot. The agents' own writes would
+     * need hours for that, and their growth meanwhile would look like a leak.
+     */
+    private void fillHistory() {
+        for (long change = 0; change < FILLING_CHANGES; change++) {
+            Map<String, Long> harmless = Map.of("maximum_lag_on_failover", DEFAULT_MAXIMUM_LAG + change);
+            Rest.Reply reply = cluster.nodes().getFirst().rest().send("PATCH", "/config", harmless);
+            assertEquals(200, reply.status(), reply.text());
         }
     }
 

@@ -234,6 +234,7 @@ class RestMigrationTest {
         PatroniWorld joined = joinedAfterTheMigration(true);
         assertRefused("nothing was changed", joined::rollback);
         assertTrue(joined.said.stream().anyMatch(line -> line.contains("member c: was not migrated")));
+        assertTrue(String.join(" ", joined.said).contains("Patroni's Raft on c"), joined.said::toString);
         assertFalse(joined.fresh().read().view().isPaused());
 
         joined.running.remove("c");
@@ -252,6 +253,15 @@ class RestMigrationTest {
             StaleStore store = new StaleStore(grown.fresh().read(), new MemberName("a"), peers, true, false);
             assertEquals(peers - 3, store.checks().stream().filter(one -> one.verdict() == Check.Verdict.BAD).count());
         }
+    }
+
+    @Test
+    void aPrimaryThatMissedThePauseDoesNotReturnToPatronisRaft() {
+        Picture now = joinedAfterTheMigration(true).fresh().read();
+        List<Check> refusals = new StaleStore(now, new MemberName("c"), 5, false, false).checks().stream()
+                .filter(one -> one.verdict() == Check.Verdict.BAD).toList();
+        assertEquals(1, refusals.size());
+        assertTrue(refusals.toString().contains("Switch over to a migrated member"), refusals::toString);
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /**
  * Announces what a returning Patroni does on the state that its store kept from the migration. Only a running Patroni
- * can write that store, so this cannot be avoided. Refuses a replica that was not migrated. Pure.
+ * can write that store, so this cannot be avoided. Refuses a member that was not migrated. Pure.
  *
  * @param now             the new store
  * @param raftPeers       the size of Patroni's own Raft group, and 0 for any other store
@@ -56,20 +56,23 @@ record StaleStore(Picture now, MemberName leader, int raftPeers, boolean replica
         List<String> migrated = note.progress().former().members();
         boolean hadOtherPeers = raftPeers > migrated.size();
         if (hadOtherPeers && note.finished()) {
-            all.addAll(replicasWithoutThePause(migrated));
+            now.view().members().keySet().stream().filter(name -> !migrated.contains(name.value()))
+                    .forEach(name -> all.addAll(refuseWithoutThePause(name)));
         }
         return all;
     }
 
     /** Until its Raft has a majority, a Patroni acts on its own log. That of a crashed primary still has its lock. */
-    private List<Check> replicasWithoutThePause(List<String> migrated) {
-        return now.view().members().keySet().stream()
-                .filter(name -> !name.equals(leader) && !migrated.contains(name.value()))
-                .map(name -> Check.bad("member " + name, "was not migrated, so its Patroni may lack the pause and"
+    private List<Check> refuseWithoutThePause(MemberName name) {
+        if (name.equals(leader)) {
+            return List.of(Check.bad("member " + name, "was not migrated, so its Patroni may lack the pause and"
+                    + " demote it. Switch over to a migrated member, and repeat the command"));
+        }
+        return List.of(Check.bad("member " + name, "was not migrated, so its Patroni may lack the pause and"
                         + " promote it beside the primary. Run there: systemctl disable --now matriarch &&"
                         + " systemctl start matriarch-waiting. Repeat the command when the member is no longer"
-                        + " listed. Unmask and start its Patroni only after the rollback"))
-                .toList();
+                        + " listed. Unmask and start its Patroni only after the rollback"),
+                Check.notice("Patroni's Raft on " + name, RAFT_FILES));
     }
 
     private String whoAppliesIt() {
